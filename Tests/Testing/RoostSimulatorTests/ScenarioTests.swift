@@ -7,7 +7,7 @@ import Testing
 @Suite("Scenarios")
 struct ScenarioTests {
     private static let seeds: ClosedRange<UInt64> =
-        TestSize.isLong ? 1...80 : 1...20
+        TestSize.isLong ? 1...80 : 1...5
     private static let seedsOfMutant: UInt64 = 200
 
     @Test(arguments: Scenario.all.map(\.name)) func `a scenario without faults ends as planned`(name: String) throws {

@@ -1,9 +1,10 @@
 import RoostSimulator
+import RoostTestSize
 import Testing
 
 @Suite("Simulation")
 struct SimulationTests {
-    @Test(arguments: 1...80) func `no seed violates an invariant`(seed: Int) {
+    @Test(arguments: 1...(TestSize.isLong ? 80 : 40)) func `no seed violates an invariant`(seed: Int) {
         var simulation = Simulation(seed: UInt64(seed))
         let report = simulation.run()
         #expect(report.violations.isEmpty, "\(report.options): roost-sim --seed \(seed) --trace")
@@ -12,7 +13,7 @@ struct SimulationTests {
         #expect(report.delivered == report.sent || report.options.mayDrop)
     }
 
-    @Test(arguments: 1...12)
+    @Test(arguments: 1...(TestSize.isLong ? 12 : 4))
     func `with two of three disks lost, only messages that were on no other disk are lost`(seed: Int) throws {
         let options = try #require(
             SimulationOptions(

@@ -8,10 +8,11 @@ import Testing
 @Suite struct DamageTests {
     @Test(arguments: [false, true])
     func `a truncated tail keeps exactly its complete blocks`(isEncrypted: Bool) throws {
+        let plainBytes = (TestSize.isLong ? 64 : 16) * 1024
         let fixture =
             isEncrypted
             ? SegmentFixture(seed: 21, bytesMin: 2_000, isSealed: false, isEncrypted: true)
-            : SegmentFixture(seed: 21, bytesMin: 64 * 1024, isSealed: false, bodyBytesMax: 4_000)
+            : SegmentFixture(seed: 21, bytesMin: plainBytes, isSealed: false, bodyBytesMax: 4_000)
         let whole = fixture.records.map(\.location)
         for length in 0..<fixture.bytes.count {
             let (scan, found) = try SegmentFixture.scan(
@@ -33,10 +34,10 @@ import Testing
     }
 
     @Test(arguments: [true, false], [true, false])
-    func `every flipped bit is detected`(isSealed: Bool, isLast: Bool) throws {
+    func `a flipped bit in any byte is detected`(isSealed: Bool, isLast: Bool) throws {
         let fixture = SegmentFixture(seed: 33, bytesMin: 3_000, isSealed: isSealed)
         var bytes = fixture.bytes
-        for bit in 0..<bytes.count * 8 {
+        for bit in TestSize.sample(0..<bytes.count * 8) {
             bytes[bit / 8] ^= 1 << UInt8(bit % 8)
             try check(fixture, bytes, isLast: isLast, note: "bit \(bit)")
             bytes[bit / 8] ^= 1 << UInt8(bit % 8)
@@ -44,8 +45,8 @@ import Testing
         #expect(bytes == fixture.bytes)
     }
 
-    /// Damages every byte of eight segments with 64 KiB in total.
-    @Test(arguments: TestSize.seeds(0..<8 as Range<UInt64>))
+    /// Damages every byte of a segment. The last four seeds have each kind: sealed or not, encrypted or not.
+    @Test(arguments: UInt64(TestSize.isLong ? 0 : 4)..<8)
     func `every damaged byte is detected`(seed: UInt64) throws {
         let fixture = SegmentFixture(
             seed: 100 + seed, bytesMin: 8 * 1024, isSealed: seed % 2 == 0, bodyBytesMax: 2_000, isEncrypted: seed >= 6)

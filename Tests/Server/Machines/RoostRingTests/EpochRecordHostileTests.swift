@@ -1,5 +1,6 @@
 import RoostCore
 import RoostRing
+import RoostTestSize
 import Testing
 
 /// A record may come from any peer: it is refused, or it meets every rule, and nothing traps.
@@ -34,14 +35,15 @@ import Testing
         #expect(Self.refusal(bytes + [0]) == .malformed(.trailingBytes(1)))
     }
 
-    /// Flips every bit of the head, and of every eighth entry, because all slots are alike.
+    /// Flips every bit of the head, and of some entries, because all slots are alike.
     @Test func `every flipped bit is refused or gives another valid record`() throws {
         let record = try Self.record()
         var bytes = record.encode()
         let lineBytes = 6
+        let step = TestSize.isLong ? 8 : 64
         let headBytes = bytes.count - thousand.value * lineBytes
         for position in bytes.indices {
-            guard position < headBytes || (position - headBytes) / lineBytes % 8 == 7 else { continue }
+            guard position < headBytes || (position - headBytes) / lineBytes % step == step - 1 else { continue }
             for bit in 0..<8 {
                 bytes[position] ^= 1 << bit
                 defer { bytes[position] ^= 1 << bit }

@@ -57,7 +57,8 @@ import Testing
         }
     }
 
-    @Test(arguments: TestSize.seeds(UInt64(1)...4)) func `a leave moves only the leaving member's slots`(seed: UInt64) {
+    @Test(arguments: TestSize.sample(UInt64(1)...4))
+    func `a leave moves only the leaving member's slots`(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         var all = members(100)
         var table = firstTable(of: all)
@@ -77,7 +78,7 @@ import Testing
         }
     }
 
-    @Test(arguments: TestSize.seeds(UInt64(1)...20))
+    @Test(arguments: TestSize.sample(UInt64(1)...20))
     func `the ring stays balanced after joins and leaves in any order`(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         var number = 3 + random.below(20)

@@ -43,7 +43,7 @@ import Testing
         }
     }
 
-    @Test(arguments: TestSize.seeds(UInt64(1)...40))
+    @Test(arguments: TestSize.seeds(UInt64(1)...(TestSize.isLong ? 40 : 16)))
     func `shares stay fair with any zones and weights, through joins and leaves`(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         let zones = 1 + random.below(6)
@@ -68,7 +68,7 @@ import Testing
         }
     }
 
-    @Test(arguments: TestSize.seeds(UInt64(1)...12))
+    @Test(arguments: TestSize.sample(UInt64(1)...12))
     func `a join with zones moves little more than necessary`(seed: UInt64) {
         var random = SeededRandom(seed: seed)
         let zones = 3 + random.below(3)

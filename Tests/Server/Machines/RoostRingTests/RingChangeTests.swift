@@ -24,7 +24,8 @@ import Testing
         #expect(try EpochRecord(decoding: next.encode()) == next)
         #expect(next.follows(record) && next.descends(from: record))
         #expect(next.slots.count { !$0.next.isEmpty } <= HandoffSettings.slotsMax(of: thousand))
-        for (new, old) in zip(next.slots, record.slots) {
+        let hasSameMembers = next.members.map(\.name) == record.members.map(\.name)
+        for (new, old) in zip(next.slots, record.slots) where !hasSameMembers || new != old {
             let names = { (places: [UInt16], record: EpochRecord) in places.map { record.members[Int($0)].name } }
             let isSame =
                 names(new.owners, next) == names(old.owners, record) && names(new.next, next) == names(old.next, record)

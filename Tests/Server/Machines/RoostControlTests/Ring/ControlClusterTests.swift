@@ -7,7 +7,7 @@ import Testing
 
 /// Whole clusters of control machines, determined by a seed.
 @Suite struct ControlClusterTests {
-    @Test(arguments: TestSize.seeds(UInt64(1)...3))
+    @Test(arguments: TestSize.sample(UInt64(1)...3))
     func `eight joins requested at once all succeed`(seed: UInt64) throws {
         var cluster = ControlCluster(nodes: 11, seed: seed)
         try cluster.begin(members: 3)
@@ -32,7 +32,7 @@ import Testing
         #expect(most - least <= 1)
     }
 
-    @Test(arguments: TestSize.seeds(UInt64(1)...12))
+    @Test(arguments: TestSize.sample(UInt64(1)...12))
     func `each epoch has one record under any faults`(seed: UInt64) throws {
         var cluster = ControlCluster(nodes: 7, seed: seed)
         try cluster.begin(members: 4)
@@ -76,7 +76,7 @@ import Testing
         }
     }
 
-    @Test(arguments: TestSize.seeds(UInt64(1)...3))
+    @Test(arguments: TestSize.sample(UInt64(1)...3))
     func `a handoff continues when the node that drives it dies`(seed: UInt64) throws {
         var cluster = ControlCluster(nodes: 6, seed: seed)
         try cluster.begin(members: 5)

@@ -115,7 +115,7 @@ struct GroupListTests {
     }
 
     /// A model of the member list: the members by version.
-    @Test(arguments: TestSize.seeds(UInt64(1)...60))
+    @Test(arguments: TestSize.sample(UInt64(1)...60))
     func `the list knows the members of every version that is not published yet`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         var group = try Self.group(with: 1..<3)
