@@ -127,7 +127,7 @@ public struct ShardMachine: Sendable {
         handoff.timerFired(replica: &replica, now: now, into: &actions)
         // Until other nodes confirm the clock, nothing expires.
         replica.timerFired(now: now, wallTime: wallClocks.isCertain ? expiryTime : nil, into: &actions)
-        for gap in replica.takeOverdueGaps() { gateway.close(gap, now: now, into: &actions) }
+        for (gap, sender) in replica.takeOverdueGaps() { gateway.giveUp(gap, of: sender, now: now, into: &actions) }
         gateway.lend { deletionCheck.timerFired(&$0, &$1, replica: &replica, now: now, into: &actions) }
         if now >= presence.nextDeadline,
             presence.timerFired(gateway.currentView, replica: &replica, now: now, into: &actions)

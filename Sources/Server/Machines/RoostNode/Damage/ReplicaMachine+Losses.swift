@@ -91,7 +91,7 @@ extension ReplicaMachine {
         _ request: ReplicaRequest.CloseGap, slot: Slot, for gateway: NodeID, into actions: inout [ShardAction]
     ) {
         let gap = request.gap
-        let isOpen: Bool = accounts.isOpen(gap, isRewound: ring?.rewind != nil)
+        let isOpen: Bool = accounts.isOpen(gap)
         guard request.isFinal else {
             return actions.reply(isOpen && gaps.promise(gap) ? .confirmed : .behind, token: request.token, to: gateway)
         }
@@ -104,7 +104,9 @@ extension ReplicaMachine {
         log.logMark(noteLost(lost), slot: slot, &accounts, into: &actions)
     }
 
-    mutating func takeOverdueGaps() -> [Gap] { gaps.takeOverdue() }
+    mutating func takeOverdueGaps() -> [(Gap, sender: Address)] {
+        gaps.takeOverdue().compactMap { gap in accounts.stream(gap.key, of: gap.user).map { (gap, $0.sender) } }
+    }
 
     /// Whether ``takeLossReports()`` has work to do. It is `mutating` to avoid a copy of the machine after each event.
     var hasLossReports: Bool { mutating get { !losses.isEmpty } }

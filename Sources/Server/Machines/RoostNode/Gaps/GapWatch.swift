@@ -24,8 +24,8 @@ package struct GapWatch: Sendable {
     package mutating func beginSweep(now: Instant) { sweep.begin(now: now) }
 
     /// Looks for gaps in the next portion of the mailboxes, notes those that are overdue, and returns its size.
-    package mutating func look(at accounts: AccountTable, isRewound: Bool, now: Instant) -> Int {
-        let isOpen: (Gap) -> Bool = { accounts.isOpen($0, isRewound: isRewound) }
+    package mutating func look(at accounts: AccountTable, now: Instant) -> Int {
+        let isOpen: (Gap) -> Bool = { accounts.isOpen($0) }
         promised = promised.filter(isOpen)
         seenAt = seenAt.filter { isOpen($0.key) }
         let users: [Address] = sweep.take(from: accounts.allAddresses, now: now)
@@ -63,9 +63,7 @@ package struct GapWatch: Sendable {
 }
 
 extension AccountTable {
-    /// A group's sequencer fills the gaps of its streams itself, unless a rewind has taken those messages.
-    func isOpen(_ gap: Gap, isRewound: Bool) -> Bool {
-        guard let stream = stream(gap.key, of: gap.user), !stream.sender.isGroup || isRewound else { return false }
-        return stream.hasOpenGap(LostNumbers(from: gap.from, upTo: gap.upTo))
+    func isOpen(_ gap: Gap) -> Bool {
+        stream(gap.key, of: gap.user)?.hasOpenGap(LostNumbers(from: gap.from, upTo: gap.upTo)) == true
     }
 }

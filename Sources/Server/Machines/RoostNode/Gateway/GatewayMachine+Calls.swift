@@ -1,6 +1,7 @@
 import RoostCore
 import RoostFrames
 import RoostMessages
+import RoostRegisters
 import RoostRing
 import RoostServerCore
 import RoostSession
@@ -35,11 +36,17 @@ extension GatewayMachine {
         }
     }
 
+    /// Gives up a gap. A group's sequencer repeats each number that is in its window, so the sequence is read first.
+    mutating func giveUp(_ gap: Gap, of sender: Address, now: Instant, into actions: inout [ShardAction]) {
+        guard sender.isGroup else { return close(gap, now: now, into: &actions) }
+        registers.read(sender.part(.order), for: .gap(gap), &view, now: now, into: &actions)
+    }
+
     /// Asks all owners of a mailbox to close a gap.
     mutating func close(_ gap: Gap, now: Instant, into actions: inout [ShardAction]) {
         guard let ring = view.ring, ring.restoration?.isUnderWay != true,
             ring.members.allSatisfy({ view.offers(.gaps, $0.id) }),
-            view.unreachable.isDisjoint(with: ring.owners(of: ring.slot(of: gap.user)))
+            view.unreachable.isDisjoint(with: ring.owners(of: view.slot(of: gap.user, in: ring)))
         else { return }
         call(.gap(gap), now: now, into: &actions)
     }

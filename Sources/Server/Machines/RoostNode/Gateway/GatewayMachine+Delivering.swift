@@ -119,6 +119,12 @@ extension GatewayMachine {
             session.repairWatermark(
                 key, sender: answer.sender, upTo: answer.watermark, at: owners, view, into: &actions)
         }
+        if let group = answer.sender, group.isGroup, answers.silent.isEmpty, !answer.isDamaged,
+            !answer.continues(at: from), let next = answer.messages.first?.number, let user = sessions.user(of: token),
+            let gap = Gap(user: user, key: key, from: from, upTo: next.previous)
+        {
+            giveUp(gap, of: group, now: now, into: &actions)
+        }
         step(token, now: now, into: &actions) {
             $0.fetched(answer, of: key, from: from, isOfAll: answers.silent.isEmpty, clock, now: now, into: &$1)
         }

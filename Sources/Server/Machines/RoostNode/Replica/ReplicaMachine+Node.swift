@@ -96,7 +96,7 @@ extension ReplicaMachine {
         }
         if timers.announcements.fire(now: now) { announceOverdue(into: &actions) }
         if timers.gaps.fire(now: now) { gaps.beginSweep(now: now) }
-        if now >= gaps.nextDeadline { work += gaps.look(at: accounts, isRewound: ring?.rewind != nil, now: now) }
+        if now >= gaps.nextDeadline { work += gaps.look(at: accounts, now: now) }
         if now >= waiting.nextDeadline { noteInherited(now: now) }
         if timers.upkeep.fire(now: now) {
             sessions.beginAudit(now: now)

@@ -3,6 +3,7 @@ import RoostFrames
 import RoostMailbox
 import RoostMessages
 import RoostNode
+import RoostRegisters
 import RoostRing
 import Testing
 
@@ -22,10 +23,13 @@ import Testing
         bob = try cluster.createUser("bob", devices: [2])
     }
 
-    private mutating func store(_ number: StreamNumber, for recipient: Address, at nodes: [Int] = [0, 1, 2]) {
+    private mutating func store(
+        _ number: StreamNumber, for recipient: Address, in group: Address? = nil, at nodes: [Int] = [0, 1, 2]
+    ) {
+        let key = group.map { StreamKey.ofGroup($0, since: 1) } ?? key
         let body = MessageContent(body: [UInt8(number.rawValue)]).bytes
         let batch = ReplicaRequest.Replicate(
-            token: 0, recipient: recipient, sender: Address(alice), key: key,
+            token: 0, recipient: recipient, sender: group ?? Address(alice), key: key,
             messages: [.init(number: number, bodyHash: SHA256.hash64(body), sentAt: 1, isRetry: true, body: body)],
             listVersion: recipient.isGroup ? 1 : nil)
         let (slot, ids) = (cluster.ring.slot(of: recipient), cluster.ids)
@@ -54,6 +58,21 @@ import Testing
         store(2, for: group)
         cluster.pass(.seconds(20))
         #expect(cluster.deliveries(reader).dropFirst().map(\.content.body) == [[2]])
+    }
+
+    @Test mutating func `a member's gap is closed only when the group's sequence is done with it`() throws {
+        let group = try cluster.createGroup(7, of: [alice, bob])
+        cluster.pass(.seconds(3))
+        // No sequencer can deliver this number, because its body is nowhere.
+        let assignment = GroupOrderChange.assign([.message(key, 1)], generation: 2)
+        _ = cluster.ask(.change(group.part(.order), .order(assignment)))
+        store(3, for: Address(bob), in: group)
+        let reader = cluster.connect(bob, 2, at: 1)
+        cluster.pass(.seconds(20))
+        #expect(cluster.deliveries(reader).map(\.number) == [1])
+        _ = cluster.ask(.change(group.part(.order), .order(.finish(upTo: 2))))
+        cluster.pass(.seconds(20))
+        #expect(cluster.deliveries(reader).last.map { [$0.lostFrom, $0.number] } == [2, 3])
     }
 
     @Test(arguments: [false, true])

@@ -10,7 +10,7 @@ struct GapWatchTests {
         var gaps = GapWatch()
         func overdue(atSecond second: UInt64) -> [StreamNumber] {
             gaps.beginSweep(now: .zero + .seconds(second))
-            _ = gaps.look(at: bench.accounts, isRewound: false, now: .zero + .seconds(second))
+            _ = gaps.look(at: bench.accounts, now: .zero + .seconds(second))
             return gaps.takeOverdue().map(\Gap.from)
         }
         bench.store(2, 4)

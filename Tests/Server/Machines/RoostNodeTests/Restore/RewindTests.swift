@@ -111,11 +111,6 @@ struct RewindTests {
 
     @Test func `a gap in a member's former stream is closed, and does not hold up the new one`() throws {
         var world = try IdleAccountTests.World(nodes: 3, evicts: false, slots: .least)
-        var limits = MailboxLimits()
-        limits.gapPatience = .seconds(8)
-        world.cluster.setLimits(limits)
-        // The first look for gaps was planned with the default patience.
-        world.cluster.now = world.cluster.now + .seconds(900)
         let group = try world.cluster.createGroup(7, of: [world.ann, world.bob])
         let (slot, ids) = (world.slot, world.cluster.ids)
         // Number 2 is on no owner.
@@ -131,7 +126,7 @@ struct RewindTests {
         try world.cluster.rewind()
         world.cluster.wait(milliseconds: 3000)
         let bob = world.cluster.connect(world.bob, 3)
-        world.cluster.wait(milliseconds: 30_000)
+        world.cluster.wait(milliseconds: 5000)
         let got = world.cluster.deliveries(bob)
         #expect(got.map { $0.key == key ? $0.number : 0 } == [1, 0, 3])
     }
