@@ -133,7 +133,10 @@ export class Marks {
         const chat = await this.#store.chat(group);
         const before = chat.ticks ?? [0, 0];
         chat.ticks = [Math.max(before[0], ofAll(delivered)), Math.max(before[1], ofAll(read))];
-        if (`${chat.ticks}` === `${before}`) return;
+        const reach = delivered.flatMap((/** @type {any} */ step, /** @type {number} */ index) =>
+            (step.members >= members ? [[Number(delivered[index + 1]?.upTo ?? 0) + 1, Number(step.upTo)]] : []));
+        if (`${chat.ticks} ${reach}` === `${before} ${chat.reach}`) return;
+        chat.reach = reach;
         const keys = chat.ticking ?? (await this.#ownKeys(group, unreadMax));
         chat.ticking = [];
         for (const key of keys) {
@@ -248,7 +251,9 @@ export class Marks {
         const chat = await this.#store.chat(name);
         const receipts = origin ? await this.#receiptsOf(origin[0], origin[1]) : new Map();
         const isLost = chat.lostTimes?.some(([from, to]) => from <= atMs && atMs <= to);
-        const n = isLost ? Infinity : ((isInGroup ? received : origin)?.[2] ?? Infinity);
+        const number = (isInGroup ? received : origin)?.[2] ?? Infinity;
+        const isReached = chat.reach?.some(([from, upTo]) => from <= number && number <= upTo) ?? true;
+        const n = isLost || !isReached ? Infinity : number;
         const [delivered, read] = (isInGroup ? chat.ticks : [receipts.get(name)?.delivered, receipts.get(name)?.read])
             ?? [];
         const isDropped = (/** @type {number[]} */ [from, upTo]) => !!origin && from <= origin[2] && origin[2] <= upTo;

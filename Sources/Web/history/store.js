@@ -29,6 +29,7 @@ import { writersAfter } from "./writers.js";
  * @property {boolean} [isLifetimeLocal] This device has made that change.
  * @property {number} [lifetimeId] The latest change of this device.
  * @property {[delivered: number, read: number]} [ticks] How far all members of a group have come.
+ * @property {number[][]} [reach] The runs of numbers that all members have: `ticks` also covers what one has lost.
  * @property {number[][]} [lostTimes] Members may lack the messages of these times, which restores have lost.
  * @property {number[]} [ticking] The own entries of a group whose ticks can still rise.
  * @property {Map<string, number>} [identities] By reader: the last own entry before a new identity became known.

@@ -97,6 +97,11 @@ private final class ScenarioDevice {
         case "receipt" where chat == TestHistory.group:
             try history.receive(GroupProgress(delivered: [number(rest[0])], read: [number(rest[1])]), in: chat)
         case "receipt": try history.receive(receipt(of: chat, number(rest[0]), number(rest[1])))
+        case "hole":
+            let steps = zip([number(rest[2]), number(rest[1]), number(rest[0]).previous], [3, 2, 3]).map {
+                GroupProgress.Step(upTo: $0, members: $1)
+            }
+            try history.receive(GroupProgress(members: 3, delivered: steps, read: steps), in: chat)
         case "dropped", "destroyed":
             var receipt = try receipt(of: rest[0], 0, 0)
             if event == "destroyed" { receipt.key = StreamKey(device: 0x5f0c_2a91_d3e4_b687, stream: 77) }

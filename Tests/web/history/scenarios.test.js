@@ -79,6 +79,10 @@ class ScenarioDevice {
                 const [delivered, read] = [a, b].map((upTo) => [{ upTo: Number(upTo), members: 3 }]);
                 return [{ type: "groupReceipt", receipt: { group, members: 3, delivered, read } }];
             }
+            case "hole": {
+                const read = [[c, 3], [b, 2], [a - 1, 3]].map(([upTo, members]) => ({ upTo: Number(upTo), members }));
+                return [{ type: "groupReceipt", receipt: { group, members: 3, delivered: read, read } }];
+            }
             case "dropped": return receipt({ reader: a, expired: [{ from: b, upTo: Number(c) }] });
             case "destroyed": {
                 const expired = [{ from: b, upTo: Number(c) }];

@@ -19,6 +19,7 @@ extension History {
         func ofAll(_ steps: [GroupProgress.Step]) -> StreamNumber {
             steps.filter { $0.members >= progress.members }.map(\.upTo).max() ?? 0
         }
+        try setValue(GroupReach(progress), named: GroupReach.name(of: group))
         try raise(
             [group, History.groupOrigin], deliveredUpTo: ofAll(progress.delivered), readUpTo: ofAll(progress.read))
     }
@@ -49,6 +50,11 @@ extension History {
     func tick(in conversation: String, _ origin: String?, _ number: Int64?) throws -> Fate.Tick {
         let sql = "SELECT * FROM receipt WHERE conversation = ? AND origin = ?"
         guard let number, let row = try rows(sql, [conversation, origin]).first else { return .sent }
+        if origin == History.groupOrigin,
+            try value(GroupReach.self, named: GroupReach.name(of: conversation))?.contains(number) == false
+        {
+            return .sent
+        }
         if number <= row["readUpTo"] as Int64 { return .read }
         return number <= row["deliveredUpTo"] as Int64 ? .delivered : .sent
     }

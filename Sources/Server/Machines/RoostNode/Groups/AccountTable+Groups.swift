@@ -79,14 +79,19 @@ extension AccountTable {
         var delivered: [StreamNumber] = []
         var read: [StreamNumber] = []
         var lost: [NumberRuns] = []
+        var positions = MemberPositions()
+        if restoration != nil {
+            for (key, entry) in known { positions.note(entry.progress, of: key.reader, on: key.stream.stream) }
+        }
         for member in self.list(of: group)?.presentMembers ?? [] where member.firstNumber > 0 {
             let key = ReceiptTable.Key(stream: .ofGroup(group, since: member.since), reader: member.address)
             let progress = known[key]?.progress
             // A membership from a backup goes on, so its earlier messages may still wait.
-            let floor = member.since == restoration?.groupVersion ? 0 : member.firstNumber.previous
+            let goesOn: Bool = member.since == restoration?.groupVersion
+            let floor = goesOn ? 0 : member.firstNumber.previous
             delivered.append(max(progress?.deliveredUpTo ?? 0, floor))
             read.append(max(progress?.readUpTo ?? 0, floor))
-            lost.append(progress?.expired ?? NumberRuns())
+            lost.append(goesOn ? positions.unconfirmed(by: member) : progress?.expired ?? NumberRuns())
         }
         return GroupProgress(delivered: delivered, read: read, lost: lost)
     }

@@ -9,7 +9,7 @@ extension Restoration {
     private static let firstSecond: UInt64 = 1_577_836_800
     /// Clients sign 32 bits of a version, and a number has 40. Half of each range stays free.
     private static let secondsMax: UInt64 = 1 << 31
-    private static let numbersPerSecond: UInt64 = 256
+    static let numbersPerSecond: UInt64 = 256
 
     private var seconds: UInt64 {
         min(max(restoredAt.seconds, Restoration.firstSecond) - Restoration.firstSecond + 1, Restoration.secondsMax)
