@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import shutil
 import tempfile
 import unittest
 from typing import Any
@@ -10,7 +11,7 @@ from typing import Any
 import pytest
 
 from harness import build, network, nodes
-from harness.operating import run
+from harness.operating import finish, run
 from harness.regions import peer_address
 from operators.restoring.case import OPTIONS, ask
 from push.device import Device
@@ -66,3 +67,11 @@ class Globe(unittest.TestCase):
 
     def home(self, node: nodes.Node, name: str) -> str:
         return json.loads(self.operate(node, "user", "show", name, "--json"))["region"]
+
+    def restore(self, node: nodes.Node, *words: str) -> str:
+        node.kill()
+        shutil.rmtree(node.folder / "data")
+        node.start()
+        node.wait_until_ready("/livez")
+        data = "--data", node.folder / "data"
+        return finish(self.roost, "restore", node.folder / "backups", "--expect", 1, *words, *data).stderr

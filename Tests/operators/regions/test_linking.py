@@ -1,10 +1,9 @@
 """Operators link regions, lose one, and restore one."""
 
 import json
-import shutil
 
 from harness import nodes
-from harness.operating import finish, run
+from harness.operating import run
 from harness.regions import peer_address, wait_until_linked
 from harness.waiting import wait_for
 from operators.restoring.case import admin, ask
@@ -128,14 +127,6 @@ class Linking(Globe):
         self.europe.wait_until_ready()
         self.assertIn("was unlinked", self.link(asia, self.europe, "europe", code=1))
 
-    def restore(self, node: nodes.Node, *words: str) -> str:
-        node.kill()
-        shutil.rmtree(node.folder / "data")
-        node.start()
-        node.wait_until_ready("/livez")
-        data = "--data", node.folder / "data"
-        return finish(self.roost, "restore", node.folder / "backups", "--expect", 1, *words, *data).stderr
-
     def test_a_restored_region_serves_only_after_its_link(self) -> None:
         asia = self.start(1)
         ada, priya, mover = Device(self.europe), Device(asia), Device(asia)
@@ -174,13 +165,15 @@ class Linking(Globe):
         self.link(self.europe, asia, "asia")
         wait_until_linked([self.europe, asia])
 
+        for region in "europe", "asia":
+            self.operate(asia, "user", "move", "ada", "--region", region)
         for name, node in ("ada", asia), ("bob", self.europe):
             self.operate(asia, "user", "delete", name, "--yes")
             self.operate(asia, "user", "release", name, "--yes")
             self.assertIn("releasedAtMs", person(node, name).request("GET", f"/v1/users/{name}"))
         self.operate(asia, "user", "move", "ada", "--region", "europe")
-        # Nobody has released this one, so a stranger would get its seats in groups.
-        self.assertEqual(post(asia, "users", name="late", password=PASSWORD), "UNAVAILABLE")
+        # Nothing lists this lost account.
+        person(asia, "late")
 
     def test_no_connection_outlasts_a_region(self) -> None:
         asia = self.start(1)

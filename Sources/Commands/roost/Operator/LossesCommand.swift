@@ -52,6 +52,8 @@ struct LossesCommand: AsyncParsableCommand {
         private static let causes: [String: String] = [
             "damagedLog": "a damaged log", "damagedFile": "damaged files", "lostOwners": "owners that were given up",
             "incompleteBackup": "the backup that was restored lacked it",
+            Loss.lostRegion: "a region that was unlinked, or restored from an earlier time",
+            Loss.uncheckedRegion: "a link or an unlink that is not complete. If it has ended, run it again",
             Loss.lostRecord: "the record of losses is itself damaged or missing",
         ]
 
@@ -78,7 +80,7 @@ struct LossesCommand: AsyncParsableCommand {
                       with the users: passwords, removed devices, blocked people and members of groups
                     """)
             }
-            print("Restore a backup from before the damage, or go on without the data, and delete the damaged files:")
+            print("Restore a backup from before the loss, or go on without the data, and delete any damaged files:")
             Output.line("  roost losses accept \(answer.losses.map(\.id).joined(separator: " "))\(node.suffix)")
         }
 

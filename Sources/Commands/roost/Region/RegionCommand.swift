@@ -48,6 +48,8 @@ struct RegionCommand: AsyncParsableCommand {
         var ownName: String?
         @Flag(help: "Remove e-mail addresses and mobile numbers that exist twice from the other cluster's accounts.")
         var dropHandles: Bool = false
+        @Flag(help: "Remove a restored region's accounts whose names other people have taken since its backup.")
+        var dropNames: Bool = false
         @Flag(help: "Only show the plan.")
         var dryRun: Bool = false
         @Flag(help: "Do not ask for confirmation.")
@@ -66,6 +68,7 @@ struct RegionCommand: AsyncParsableCommand {
             if !yes { try ChangeOptions.ask() }
             let result: RegionsAnswer = try await post("link")
             if json { try printJSON(result) } else { print("Region \(name) is linked.") }
+            if !json, plan.restored == true || result.lostNames != nil { print(result.lossReport) }
             guard result.isBlocked else { return }
             if !json { print(result.conflictReport) }
             throw Refused("People took the same names or addresses during the link. Resolve that now.")
@@ -78,7 +81,7 @@ struct RegionCommand: AsyncParsableCommand {
             }
             let request = RegionLinkRequest(
                 address: host.contains(":") ? host : "\(host):7401", name: name, ownName: ownName,
-                dropHandles: dropHandles)
+                dropHandles: dropHandles, dropNames: dropNames)
             return try await node.post("\(path)/\(step)", request, answerSeconds: answerSeconds, as: RegionsAnswer.self)
         }
     }
@@ -100,13 +103,12 @@ struct RegionCommand: AsyncParsableCommand {
         func run() async throws {
             if !json {
                 print("This gives up the accounts, groups and files of \(NameList.text(names)), and cannot be undone.")
-                print("Whoever may sign up can then take those accounts' names, which others still have as contacts.")
             }
             if !yes { try ChangeOptions.ask() }
             let answer: RegionsAnswer = try await node.post(
                 "\(path)/unlink", ["name": names.joined(separator: ",")], answerSeconds: answerSeconds,
                 as: RegionsAnswer.self)
-            if json { try printJSON(answer) } else { print(answer.table) }
+            if json { try printJSON(answer) } else { print("\(answer.table)\n\n\(answer.lossReport)") }
         }
     }
 }

@@ -16,6 +16,18 @@ extension RegionsAnswer {
         return (lines + regions.compactMap(\.problem)).joined(separator: "\n")
     }
 
+    /// What has become of the names of those who went with a region.
+    var lossReport: String {
+        guard let lostNames else {
+            return "A region runs release 0.7, so anybody can take the names of lost accounts, with their seats in "
+                + "groups. Upgrade it, and run this command again."
+        }
+        guard !lostNames.isEmpty else { return "No group and no contact lists a lost account." }
+        let more: String = lostNames.count > Self.conflictsShown ? ", …" : ""
+        let names: String = lostNames.prefix(Self.conflictsShown).joined(separator: ", ") + more
+        return "Groups or contacts list lost accounts: \(names). Their names stay closed: see roost losses."
+    }
+
     /// What exists twice, and what the operator can do.
     var conflictReport: String {
         guard let conflicts, !conflicts.isEmpty else { return "No name, e-mail address or mobile number exists twice." }
@@ -24,7 +36,18 @@ extension RegionsAnswer {
         }
         var lines: [String] = TextTable(["KIND", "EXISTS TWICE", "HOLDER", "OTHER HOLDER"], rows).lines
         if conflicts.count > rows.count { lines.append("… and \(conflicts.count - rows.count) more: --json lists all") }
-        if let name = conflicts.first(where: { $0.kind == "name" && !$0.dropped })?.value {
+        let namesake: Conflict? = conflicts.first { $0.kind == "name" && !$0.dropped }
+        if let namesake, restored == true {
+            lines.append(
+                """
+
+                Another account has got the name \(namesake.value) since the backup. To keep the restored one, run in
+                \(namesake.existing.region):
+                  roost user delete \(namesake.value)
+                  roost user release \(namesake.value)
+                To keep the later accounts, and remove the restored ones, add --drop-names.
+                """)
+        } else if let name = namesake?.value {
             lines.append(
                 """
 

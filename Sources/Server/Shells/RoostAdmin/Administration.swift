@@ -35,8 +35,9 @@ package struct Administration {
         let registers: any RegisterService = control.registers
         router.add(middleware: ErrorAnswerMiddleware(isForOperators: true))
         let restoration = RestorationResources(control: control, accounts: accounts.directory)
-        let regions = RegionResources(desk: RegionDesk(restoration: restoration))
         let lostAccounts = LostAccounts(admission: admission, mailboxes: accounts.mailboxes, control: control)
+        let regions = RegionResources(
+            desk: RegionDesk(restoration: restoration), loss: RegionLoss(accounts: lostAccounts, exchange: losses))
         let notes = ClusterNotes(registers: registers, audit: port.audit)
         let surveyor = ClusterSurveyor(notes: notes, losses: losses, measure: measure)
         services = [losses]

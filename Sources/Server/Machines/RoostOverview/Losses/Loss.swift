@@ -5,6 +5,10 @@ import RoostCore
 package struct Loss: Codable, Equatable, Sendable {
     /// The cause of a loss whose own record is gone.
     package static let lostRecord: String = "lostRecord"
+    /// The cause for accounts that went with a region. It undoes nothing in the region that records it.
+    package static let lostRegion: String = "lostRegion"
+    /// The cause of the loss that holds all free names while a link or an unlink looks for those accounts.
+    package static let uncheckedRegion: String = "uncheckedRegion"
 
     private static let segmentsMax: Int = 1000
 
@@ -35,6 +39,9 @@ package struct Loss: Codable, Equatable, Sendable {
     }
 
     package var isOpen: Bool { acceptedAtMs == nil }
+
+    /// Whether a decision that was made in this region may be gone.
+    package var mayUndoChanges: Bool { cause != Self.lostRegion && lost.mayUndoChanges }
 
     /// The higher one wins. So what the finder adds while another node accepts the loss opens it again.
     var version: UInt64 { 2 * UInt64(revision) + (isOpen ? 0 : 1) }

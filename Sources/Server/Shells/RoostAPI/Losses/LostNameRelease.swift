@@ -67,6 +67,12 @@ public struct LostNameRelease: Sendable {
         return try await all.mapSideBySide { try await self.isLost($0.name) }.contains(true)
     }
 
+    /// The names without an account that a group or a person lists.
+    package func listedNames(in mentions: [LostNameSearch.Mention]) async throws -> [UserName] {
+        let names: [UserName] = Set(mentions.filter { $0.holder != nil }.map(\.name)).compactMap { UserName($0) }
+        return try await names.mapSideBySide { try await access.account(named: $0) == nil ? [$0] : [] }.flatMap { $0 }
+    }
+
     private func remains(of scope: LostNameSearch.Scope, _ mentions: [LostNameSearch.Mention]) -> [Remains] {
         var holders: [String: [Address]] = Dictionary(uniqueKeysWithValues: scope.names.map { ($0, []) })
         for mention in mentions {

@@ -1,5 +1,4 @@
 import RoostCore
-import RoostMessages
 import RoostServerCore
 import RoostTransport
 import Synchronization
@@ -58,49 +57,30 @@ public final class LostNameSearch: Sendable {
         public let next: Int?
     }
 
-    private static let pagesMax: Int = 64
-
     private let scope: Scope
     private let groups: GroupAccess
-    private let mailboxes: any MailboxService
-    private let slotCount: SlotCount
+    private let walk: AccountWalk
     private let isPerson = Mutex<[UserName: Bool]>([:])
 
-    /// Begins a search in this region, whose ring has `slotCount` slots.
-    public init(for scope: Scope, admission: Admission, mailboxes: any MailboxService, slotCount: SlotCount) {
-        (self.scope, groups, self.mailboxes, self.slotCount) = (scope, admission.groups, mailboxes, slotCount)
+    package init(for scope: Scope, admission: Admission, walk: AccountWalk) {
+        (self.scope, groups, self.walk) = (scope, admission.groups, walk)
     }
 
     /// One page; the first has the cursor 0. Throws if a slot has no majority.
     public func page(at cursor: Int) async throws -> Page {
-        let count: Int = slotCount.value
-        guard (0..<count).contains(cursor) else { throw Denial.badRequest("the cursor is not in the ring") }
-        let end: Int = min(count, cursor + max(1, count / Self.pagesMax))
-        let wholes: [[Address]] = try await Array(cursor..<end).mapSideBySide { try await self.wholes(of: Slot($0)) }
-        var found: [[Mention]] = try await wholes.flatMap { $0 }.mapSideBySide { try await self.mentions(in: $0) }
+        let (wholes, next): ([Address], Int?) = try await walk.page(at: cursor)
+        var found: [[Mention]] = try await wholes.mapSideBySide { try await self.mentions(in: $0) }
         if cursor == 0 {
             let invitations: [InvitationStore.Listed] = try await InvitationStore(registers: groups.registers).all()
             let inviters: [UserName] = invitations.compactMap { $0.invitation.inviter.flatMap { UserName($0) } }
             found.append(try await mentions(of: inviters, by: nil))
         }
-        return Page(mentions: found.flatMap { $0 }, next: end < count ? end : nil)
-    }
-
-    private func wholes(of slot: Slot) async throws -> [Address] {
-        var listing = SlotListing(slot)
-        while let call = listing.call {
-            guard case .relayed(let answers) = await mailboxes.ask(.backup(call)) else {
-                throw Denial(.unavailable, .unavailable, "too few owners of slot \(slot.index) answer")
-            }
-            try listing.answered(answers)
-        }
-        return listing.accounts.map(\.whole)
+        return Page(mentions: found.flatMap { $0 }, next: next)
     }
 
     private func mentions(in whole: Address) async throws -> [Mention] {
         if let user = whole.user {
-            let people: People = try await groups.accounts.people(of: user)
-            let known: [UserName] = people.contacts + (people.accepted.entries + people.declined.entries).map(\.name)
+            let known: [UserName] = try await groups.accounts.people(of: user).named
             return try await mentions(of: [user], by: nil) + mentions(of: known, by: whole)
         }
         guard whole.isGroup, let group = try await groups.group(whole) else { return [] }

@@ -48,7 +48,6 @@ package struct NameRelease: Sendable {
             case .empty:
                 try await write([], to: user.part(kind))
             case .emptyLast:
-                try await correctLastHome(of: user)
                 try await write([], to: user)
             }
         }
@@ -62,34 +61,6 @@ package struct NameRelease: Sendable {
         guard after != before else { return false }
         try await access.change(other, PeopleChange.forget(name))
         return true
-    }
-
-    /// Only the last home may create a name again, and the regions that the user has left say which one that is. Their
-    /// marks may name a region that is retired: a restored one has another id.
-    private func correctLastHome(of user: Address) async throws(Denial) {
-        guard let own = access.registers.ownRegion, let home = try await access.registers.region(of: user) else {
-            return
-        }
-        let active: [ClusterID] = [own] + access.registers.otherRegions
-        let atHome: any RegisterService = access.registers.pinned(to: home)
-        for region in access.registers.everywhere {
-            guard let stale = try await region.homeMark(of: name), stale.stage == .gone, !active.contains(stale.region)
-            else {
-                continue
-            }
-            let arrival = HomeMark(version: stale.version, region: home, stage: .here)
-            // The backup may lack the last moves. The next one must still get a higher version than theirs.
-            let known: HomeMark? = try await atHome.homeMark(of: name)
-            guard known?.stage ?? .here == .here else { throw .changedMeanwhile }
-            if known?.precedes(arrival) ?? true { try await replace(known, with: arrival, in: atHome) }
-            try await replace(stale, with: arrival.at(.gone), in: region)
-        }
-    }
-
-    private func replace(_ old: HomeMark?, with new: HomeMark, in region: any RegisterService) async throws(Denial) {
-        let change: StoredChange = .replace(old?.encode() ?? [], with: new.encode())
-        let answer: RegisterAnswer = await region.carryOut(.change(Address(name).part(.home), change))
-        _ = try answer.value { _ in .changedMeanwhile }
     }
 
     /// The check between the read and the swap keeps a second, slower release away from the next holder's data.

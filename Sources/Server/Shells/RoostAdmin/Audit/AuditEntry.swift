@@ -28,6 +28,7 @@ public struct AuditEntry: Codable, Equatable, Sendable {
         "action", "verb", "user", "name", "withoutPassword", "node", "with", "bytesPerSecond", "version", "expect",
         "slots", "mode", "usersInvite", "uses", "lifetimeS", "groups", "from", "about", "all", "ids",
         "users", "overS", "noticeS", "force", "readOnly", "stayS", "replace", "address", "ownName", "dropHandles",
+        "dropNames",
         "region",
     ]
     private static let detailsBytesMax = 4096

@@ -24,7 +24,8 @@ struct NameComparison {
     /// Takes an account. Those of the new region must come first.
     mutating func add(_ account: ListedAccount, of region: Region, isNew: Bool) {
         let holder = RegionsAnswer.Holder(
-            region: region.name, cluster: "\(region.id)", user: account.user, state: account.state)
+            region: region.name, cluster: "\(region.id)", user: account.user, state: account.state,
+            createdAtMs: account.createdAtMs)
         let fields: [(String, String?)] = [
             (Self.nameKind, account.user), ("email", account.email), ("mobile", account.mobile),
         ]

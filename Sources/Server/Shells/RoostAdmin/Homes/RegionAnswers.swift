@@ -7,10 +7,12 @@ public struct RegionLinkRequest: Codable, Sendable {
     let name: String
     let ownName: String?
     let dropHandles: Bool?
+    let dropNames: Bool?
 
     /// Describes the link to the cluster that has a node at this peer address.
-    public init(address: String, name: String, ownName: String?, dropHandles: Bool) {
+    public init(address: String, name: String, ownName: String?, dropHandles: Bool, dropNames: Bool) {
         (self.address, self.name, self.ownName, self.dropHandles) = (address, name, ownName, dropHandles)
+        self.dropNames = dropNames
     }
 }
 
@@ -47,7 +49,7 @@ public struct RegionsAnswer: Codable, Sendable {
         /// Who has it in the region that is being linked.
         public let new: Holder
         /// Whether the link takes it from `new`. Otherwise it prevents the link.
-        public let dropped: Bool
+        public var dropped: Bool
     }
 
     /// An account in a conflict.
@@ -60,12 +62,18 @@ public struct RegionsAnswer: Codable, Sendable {
         public let user: String
         /// Its state, as in the list of users.
         public let state: String
+        /// When the account was created, if that is known.
+        public let createdAtMs: WallTime?
     }
 
     /// The regions, in the order of their links.
     public var regions: [Entry]
     /// In a plan, and after a link: what exists twice.
     public var conflicts: [Conflict]?
+    /// In a plan: whether the new region comes from a backup, and waits for its link.
+    public var restored: Bool?
+    /// After a region is unlinked or replaced: the names that stay closed. `nil` if nobody has looked for them.
+    public var lostNames: [String]?
 
     init(_ list: [Region], own: ClusterID) {
         regions = list.map {

@@ -32,6 +32,8 @@ struct RegionFacts: Codable, Sendable {
     let versions: ClosedRange<ClusterVersion>
     let restoredAt: WallTime?
     let isRestoring: Bool
+    /// `nil` in release 0.7.
+    var findsLostNames: Bool? = true
 
     func entry(named name: String) throws(Denial) -> Region {
         guard let own = own.entries.first else { throw .retry("region \(name) has not described itself") }

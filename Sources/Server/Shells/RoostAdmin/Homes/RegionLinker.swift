@@ -14,9 +14,12 @@ struct RegionLinker: Sendable {
         let isRestored: Bool
         /// Whether an earlier request has changed a region already.
         let hasBegun: Bool
+        /// Whether the new region comes from a backup, even if an earlier request has opened it.
+        var isSuccessor: Bool { new.origin != new.id }
     }
 
     let desk: RegionDesk
+    let loss: RegionLoss
 
     private var calls: RegionCalls { desk.calls }
 
@@ -36,23 +39,35 @@ struct RegionLinker: Sendable {
     }
 
     func plan(_ request: RegionLinkRequest) async throws -> RegionsAnswer {
-        try await compare(try await prepare(request), dropsHandles: request.dropHandles == true)
+        try await compare(try await prepare(request), for: request)
     }
 
     /// The answer has the conflicts that sign-ups have caused during the link.
     func link(_ request: RegionLinkRequest) async throws -> RegionsAnswer {
         let link: Link = try await prepare(request)
-        let conflicts = try await compare(link, dropsHandles: request.dropHandles == true).conflicts ?? []
+        let conflicts = try await compare(link, for: request).conflicts ?? []
         guard conflicts.allSatisfy(\.dropped) else {
             throw Denial(
                 .conflict, "NAMES_IN_BOTH", "some names or addresses exist in two regions: the plan lists them")
         }
-        for conflict in conflicts { try await calls.ask(link.new, RegionDesk.drop, conflict) }
+        for conflict in conflicts {
+            if conflict.kind == NameComparison.nameKind, await !isOutdatedCopy(conflict) {
+                try await markAsLater(conflict.existing)
+            }
+            try await calls.ask(link.new, RegionDesk.drop, conflict)
+        }
         var keys: [[UInt8]] = []
         for region in link.list.active { keys += try await calls.ask(region, RegionDesk.pushKeys, ()) }
-        try await spread(link.list, pushKeys: keys)
-        return try await compare(
-            Link(list: link.list, new: link.new, isRestored: false, hasBegun: true), dropsHandles: false)
+        var lost: [String]?
+        if link.isSuccessor {
+            lost = try await loss.cover(link.list, restored: link.new) { try await spread(link.list, pushKeys: keys) }
+        } else {
+            try await spread(link.list, pushKeys: keys)
+        }
+        let done = Link(list: link.list, new: link.new, isRestored: false, hasBegun: true)
+        var answer: RegionsAnswer = try await compare(done, for: nil)
+        answer.lostNames = lost
+        return answer
     }
 
     func unlink(_ names: [String]) async throws -> RegionsAnswer {
@@ -69,8 +84,9 @@ struct RegionLinker: Sendable {
         }
         list = try await merged(list)
         try await checkReach(in: list, after: record.regions)
-        try await spread(list, pushKeys: [])
-        return RegionsAnswer(list, own: calls.own)
+        var answer = RegionsAnswer(list, own: calls.own)
+        answer.lostNames = try await loss.cover(list, restored: nil) { try await spread(list, pushKeys: []) }
+        return answer
     }
 
     // MARK: Checks
@@ -180,10 +196,13 @@ struct RegionLinker: Sendable {
         }
     }
 
-    private func compare(_ link: Link, dropsHandles: Bool) async throws -> RegionsAnswer {
+    private func compare(_ link: Link, for request: RegionLinkRequest?) async throws -> RegionsAnswer {
         var answer = RegionsAnswer(link.list, own: calls.own)
-        // The other regions have gone on since the backup, so their accounts count.
-        var comparison = NameComparison(dropsNames: link.isRestored, dropsHandles: dropsHandles || link.isRestored)
+        if link.isRestored { answer.restored = true }
+        // The other regions have gone on since the backup, so their handles count.
+        var comparison = NameComparison(
+            dropsNames: link.isRestored && request?.dropNames == true,
+            dropsHandles: link.isRestored || request?.dropHandles == true)
         for region in [link.new] + link.list.active.filter({ $0.id != link.new.id }) {
             var (next, count): (Int?, Int) = (0, 0)
             while let cursor = next {
@@ -196,21 +215,44 @@ struct RegionLinker: Sendable {
             }
         }
         var conflicts: [RegionsAnswer.Conflict] = []
-        for conflict in comparison.conflicts where await !isMove(conflict, in: link) { conflicts.append(conflict) }
+        for var conflict in comparison.conflicts where await !isMove(conflict, in: link) {
+            if link.isRestored, !conflict.dropped { conflict.dropped = await isOutdatedCopy(conflict) }
+            conflicts.append(conflict)
+        }
         answer.conflicts = conflicts
         return answer
     }
 
     /// A user who moves between linked regions can be in both lists. Both then have a mark.
     private func isMove(_ conflict: RegionsAnswer.Conflict, in link: Link) async -> Bool {
-        guard link.hasBegun, !link.isRestored, conflict.kind == NameComparison.nameKind,
-            let mark = UserName(conflict.value).map({ Address($0).part(.home) }),
-            case .value(let value) = await desk.registers.perform(.inRegion(link.new.id, mark, nil))
+        guard link.hasBegun, !link.isRestored, conflict.kind == NameComparison.nameKind else { return false }
+        return await hasMoved(conflict.new)
+    }
+
+    /// Whether the restored region can drop its account of a name without dropping a person for a namesake.
+    private func isOutdatedCopy(_ conflict: RegionsAnswer.Conflict) async -> Bool {
+        if conflict.new.state == "deleted" { return true }
+        let (saved, present): (WallTime?, WallTime?) = (conflict.new.createdAtMs, conflict.existing.createdAtMs)
+        // A move takes the time along. Only a deletion removes it.
+        guard present == nil else { return saved == present }
+        return await hasMoved(conflict.existing)
+    }
+
+    private func hasMoved(_ holder: RegionsAnswer.Holder) async -> Bool {
+        guard let mark = UserName(holder.user).map({ Address($0).part(.home) }), let region = ClusterID(holder.cluster),
+            case .value(let value) = await desk.registers.perform(.inRegion(region, mark, nil))
         else { return false }
         return !value.isEmpty
     }
 
     // MARK: Changes
+
+    /// Notes that a namesake holds the name after somebody else, as a release would have.
+    private func markAsLater(_ holder: RegionsAnswer.Holder) async throws {
+        guard let name = UserName(holder.user), let time = holder.createdAtMs else { return }
+        let mark = ReleaseMark(time: time)
+        _ = try await desk.registers.update(Address(name).part(.released)) { $0.isEmpty ? mark.encode() : $0 }
+    }
 
     private func spread(_ list: [Region], pushKeys: [[UInt8]]) async throws {
         let adoption = RegionDesk.Adoption(regions: RegionList(list), pushKeys: pushKeys)

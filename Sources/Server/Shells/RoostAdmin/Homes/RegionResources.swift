@@ -18,11 +18,12 @@ struct RegionResources: AdminFeature {
     }
 
     let desk: RegionDesk
+    let loss: RegionLoss
 
     private var registers: any RegisterService { desk.control.registers }
 
     func add(to router: Router<ResourceContext>) {
-        let linker = RegionLinker(desk: desk)
+        let linker = RegionLinker(desk: desk, loss: loss)
         func post<Body: Decodable & Sendable>(
             _ path: RouterPath, _ work: @escaping @Sendable (Body) async throws -> some Encodable & Sendable
         ) {

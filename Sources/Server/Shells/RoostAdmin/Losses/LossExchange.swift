@@ -1,8 +1,10 @@
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostMembership
 import RoostOverview
 import RoostRing
+import RoostTransport
 import ServiceLifecycle
 
 /// Keeps the nodes' records of losses equal. It needs neither the log nor a majority, and no backup contains its data.
@@ -57,6 +59,23 @@ package actor LossExchange: Service {
             }
         }
         try await keep([saving, Task { for await _ in ledger.changes { await spread() } }])
+        await spread()
+    }
+
+    /// Records a loss that an operator's request has found, and tells the other members.
+    @discardableResult
+    func record(_ lost: LostData, cause: String) async throws(Denial) -> Loss {
+        let new = Loss(
+            key: LossLedger.newKey(), cause: cause, node: control.local.name, nodeID: control.local.id.description,
+            at: WallClock.now)
+        let loss: Loss = ledger.edit { $0.record(lost, in: new) }
+        try await publish()
+        return loss
+    }
+
+    /// Stores the record, and tells the other members.
+    func publish() async throws(Denial) {
+        guard await ledger.save() else { throw .retry("this node cannot store the loss: check its disk") }
         await spread()
     }
 

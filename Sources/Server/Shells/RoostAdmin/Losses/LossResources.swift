@@ -132,6 +132,10 @@ struct LossResources: AdminFeature, Service {
                 "no open loss has the id \(unknown.excerpt(bytesMax: 40)), so nothing was accepted. A loss gets a new "
                     + "id when it grows: see roost losses")
         }
+        guard !open.contains(where: { $0.cause == Loss.uncheckedRegion }) else {
+            throw Denial.retry(
+                "nothing was accepted: first complete the last roost region link or unlink, in this region")
+        }
         let others: [Loss] = open.filter { !ids.contains($0.id) }
         let closed: [UserName] = try await accounts.end(of: open.filter { ids.contains($0.id) }, except: others)
         // Two acceptances at once would each leave a name to the other.

@@ -15,7 +15,7 @@ struct LostAccounts: Sendable {
     private static let topic = Topic<Question, LostNameSearch.Page>(
         "lost-accounts", .json, .json, timeout: .seconds(120))
 
-    private let admission: Admission
+    let admission: Admission
     private let mailboxes: any MailboxService
     private let control: any NodeControl
 
@@ -32,6 +32,12 @@ struct LostAccounts: Sendable {
     func exist(in losses: [Loss]) async throws -> Bool {
         guard let scope = try await scope(of: losses) else { return false }
         return try await release.hasLostNames(scope, mentions: try await mentions(in: scope))
+    }
+
+    /// All names without an account that a group or a person of any region lists.
+    func listedNames() async throws -> [UserName] {
+        let all = LostNameSearch.Scope(names: [], slots: nil, of: try await control.ring().slotCount)
+        return try await release.listedNames(in: try await mentions(in: all))
     }
 
     /// Throws if a name of these losses may not be opened yet. Returns those that stay taken.
@@ -80,7 +86,10 @@ struct LostAccounts: Sendable {
     }
 
     private func search(for scope: LostNameSearch.Scope) async throws -> LostNameSearch {
-        LostNameSearch(
-            for: scope, admission: admission, mailboxes: mailboxes, slotCount: try await control.ring().slotCount)
+        LostNameSearch(for: scope, admission: admission, walk: try await walk())
+    }
+
+    func walk() async throws -> AccountWalk {
+        AccountWalk(mailboxes: mailboxes, slotCount: try await control.ring().slotCount)
     }
 }

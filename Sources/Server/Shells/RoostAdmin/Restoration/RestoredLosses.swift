@@ -1,10 +1,8 @@
 import Hummingbird
 import RoostAPI
 import RoostCore
-import RoostMembership
 import RoostOverview
 import RoostRing
-import RoostTransport
 
 /// Takes what a restore lacks into the new cluster's record of losses. Requests add up, and may be repeated.
 struct RestoredLosses: AdminFeature {
@@ -27,14 +25,6 @@ struct RestoredLosses: AdminFeature {
         }
         var lost = LostData()
         (lost.accounts, lost.files, lost.holdsAllNames) = (gaps.accounts, gaps.files, gaps.hasUnknown)
-        let new = Loss(
-            key: LossLedger.newKey(), cause: "incompleteBackup",
-            node: exchange.control.local.name, nodeID: exchange.control.local.id.description, at: WallClock.now)
-        let loss: Loss = exchange.ledger.edit { $0.record(lost, in: new) }
-        guard await exchange.ledger.save() else {
-            throw Denial.retry("this node cannot store the loss: check its disk")
-        }
-        await exchange.spread()
-        return loss.id
+        return try await exchange.record(lost, cause: "incompleteBackup").id
     }
 }

@@ -39,7 +39,7 @@ struct NodeRoutes {
         admission.onCreated = accounts.noteCreation
         admission.hasRoom = { await control.hasRoomForAccounts() }
         admission.isLost = LostNames(losses).contains
-        admission.hasOpenLoss = { [losses] in await losses.openLosses().contains(where: \.lost.mayUndoChanges) }
+        admission.hasOpenLoss = { [losses] in await losses.openLosses().contains(where: \.mayUndoChanges) }
 
         let files = RegionalMedia(media, control: control)
         let signOn: SignOn? = try SignOn(settings, logger: logger)

@@ -1,0 +1,171 @@
+"""Asia is lost after its backup. Europe has gone on, and its groups and people know more."""
+
+import base64
+import json
+
+from harness.people import Chat
+from harness.regions import wait_until_linked
+from harness.waiting import wait_for
+from operators.restoring.case import admin
+from push.device import Device, frame
+
+from .globe import PASSWORD, Globe, person, post, write
+
+
+def found(founder, *members):
+    body = {"name": "hens", "members": [member.name for member in members]}
+    return founder.request("POST", "/v1/groups", body)["group"]
+
+
+def members(device, group):
+    return sorted(member["user"] for member in device.request("GET", f"/v1/groups/{group}")["members"])
+
+
+def say(device, group, text):
+    device.send(group, body=base64.b64encode(text.encode()).decode())
+
+
+def read(socket, last):
+    """Acks all up to this text, and returns the messages by their texts."""
+    got = {}
+    while last not in got:
+        message = frame(socket, "message")
+        write(socket, ack={"device": message["device"], "stream": message["stream"], "upTo": message["n"]})
+        if "kind" not in message:
+            got[base64.b64decode(message["body"]).decode()] = message
+    return got
+
+
+def counts(socket, group, messages, **awaited):
+    """How many members have each message, as soon as the awaited counts are among these."""
+    write(socket, watch={"users": [group]})
+    found = {}
+    while not awaited.items() <= found.items():
+        steps = frame(socket, "groupReceipt").get("delivered", [])
+        for text, message in messages.items():
+            covering = [step for step in steps if int(step["upTo"]) >= int(message["n"])]
+            found[text] = covering[-1].get("members", 0) if covering else 0
+    return found
+
+
+class LostRegion(Globe):
+    def setUp(self):
+        self.europe, self.asia = (self.enterContext(self.cluster(place)).nodes[0] for place in (0, 1))
+        self.link(self.europe, self.asia, "asia", "--own-name", "europe")
+        wait_until_linked([self.europe, self.asia])
+        self.ada, self.bob = person(self.europe, "ada"), person(self.asia, "bob")
+
+    def back_up(self):
+        self.operate(self.asia, "backup", self.asia.folder / "backups")
+
+    def come_back(self, *words):
+        self.restore(self.asia)
+        printed = self.link(self.europe, self.asia, "asia", *words)
+        wait_until_linked([self.europe, self.asia])
+        return printed
+
+    def give_up(self):
+        self.asia.kill()
+        return self.operate(self.europe, "region", "unlink", "asia", "--yes")
+
+    def talk_across_a_restore(self, group):
+        with self.ada.session() as socket:
+            write(socket, send={"to": group, "body": base64.b64encode(b"saved").decode()})
+            own = read(socket, "saved")
+            counts(socket, group, own, saved=1)
+        self.settle(group)
+        self.back_up()
+        say(self.ada, group, "lost")
+        with self.ada.session() as socket:
+            own |= read(socket, "lost")
+        self.settle(group)
+        self.come_back()
+        say(self.ada, group, "later")
+        with self.bob.session() as reader, self.ada.session() as author:
+            got = read(reader, "later")
+            own |= read(author, "later")
+            shown = counts(author, group, own, saved=2, later=2)
+        self.assertEqual(list(got), ["saved", "later"])
+        self.assertLess(shown["lost"], 2)
+        return got["later"], own["lost"]
+
+    def settle(self, group):
+        """Waits until the sequence would repeat no number."""
+        wait_for("all is finished", lambda: admin(self.europe, f"group?group={group}")["underWay"] == 0)
+
+    def test_a_group_of_another_region_goes_on_and_tells_the_reader_what_is_lost(self):
+        later, lost = self.talk_across_a_restore(found(self.ada, self.bob))
+        self.assertEqual(later["lostFrom"], lost["n"])
+
+    def test_a_restored_group_counts_nobody_for_a_message_that_it_has_lost(self):
+        self.talk_across_a_restore(found(self.bob, self.ada))
+
+    def test_terminals_that_stay_connected_go_on(self):
+        with Chat(self.client, self.folder, "eve", self.europe) as eve:
+            with Chat(self.client, self.folder, "kim", self.asia) as kim:
+                wait_for("both have keys", lambda: all(
+                    isinstance(self.ada.request("GET", f"/v1/users/{name}/keys"), dict) for name in ("eve", "kim")))
+                eve.enter("/group west kim", "first")
+                kim.prints("first")
+                self.back_up()
+                eve.enter("second")
+                kim.prints("second")
+                self.come_back()
+                eve.enter("third")
+                kim.prints("third")
+
+    def test_the_lists_of_groups_and_people_agree_again(self):
+        leaver, former = Device(self.europe), person(self.europe, "sam")
+        east = found(self.bob, self.ada, leaver, former)
+        for name in "ada", "sam":
+            self.bob.request("PUT", f"/v1/contacts/{name}", {})
+        self.back_up()
+        west = found(self.ada, self.bob)
+        self.operate(self.europe, "user", "delete", leaver.name, "--yes")
+        for step in "delete", "release":
+            self.operate(self.europe, "user", step, "sam", "--yes")
+        person(self.europe, "sam")
+        self.assertIn("No group and no contact", self.come_back())
+        self.assertEqual(members(self.bob, east), ["ada", "bob"])
+        self.assertEqual(self.bob.request("GET", "/v1/contacts")["contacts"], ["ada"])
+        self.assertCountEqual([one["group"] for one in self.bob.request("GET", "/v1/groups")["groups"]], [east, west])
+        self.assertEqual(admin(self.europe, "losses")["losses"], [])
+
+    def expect_closed_until_accepted(self, group, *names):
+        for name in names:
+            self.assertIsInstance(post(self.europe, "users", name=name, password=PASSWORD), str)
+        person(self.europe, "unknown")
+        (loss,) = admin(self.europe, "losses")["losses"]
+        self.assertEqual(loss["lost"]["accounts"], list(names))
+        self.operate(self.europe, "losses", "accept", loss["id"])
+        for name in names:
+            self.assertEqual(person(self.europe, name).request("GET", f"/v1/groups/{group}"), "UNKNOWN_GROUP")
+
+    def test_a_stranger_gets_no_seat_of_an_unlinked_region(self):
+        west = found(self.ada, self.bob)
+        self.assertIn("lost accounts: bob.", self.give_up())
+        self.expect_closed_until_accepted(west, "bob")
+
+    def test_a_stranger_gets_no_seat_of_somebody_who_came_after_the_backup(self):
+        self.back_up()
+        west = found(self.ada, person(self.asia, "mia"), person(self.europe, "mover"))
+        self.operate(self.europe, "user", "move", "mover", "--region", "asia")
+        self.assertIn("lost accounts: mia, mover.", self.come_back())
+        self.expect_closed_until_accepted(west, "mia", "mover")
+
+    def test_a_link_drops_nobody_for_a_namesake_unless_it_is_told_to(self):
+        west = found(self.ada, self.bob)
+        kept, dropped = person(self.asia, "kept"), person(self.asia, "dropped")
+        east = found(self.bob, kept, dropped)
+        self.back_up()
+        self.give_up()
+        stranger, _ = person(self.europe, "dropped"), person(self.europe, "kept")
+        self.restore(self.asia)
+        self.assertIn("--drop-names", self.link(self.europe, self.asia, "asia", code=1))
+        for step in "delete", "release":
+            self.operate(self.europe, "user", step, "kept", "--yes")
+        answer = json.loads(self.link(self.europe, self.asia, "asia", "--drop-names", "--json"))
+        wait_until_linked([self.europe, self.asia])
+        self.assertEqual(answer["lostNames"] + admin(self.europe, "losses")["losses"], [])
+        self.assertEqual([members(kept, east), members(self.bob, west)], [["bob", "kept"], ["ada", "bob"]])
+        self.assertEqual(stranger.request("GET", "/v1/groups")["groups"], [])
