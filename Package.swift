@@ -264,7 +264,7 @@ let package = Package(
             "Commands/RoostBackup",
             [
                 "RoostCore", "RoostConnection", "RoostStorage", "RoostHTTP", "RoostS3", "RoostOperator", nioCore,
-                nioPosix, nioHTTP1, httpClient, "RoostRing",
+                nioPosix, nioHTTP1, httpClient, "RoostRing", "RoostNode",
             ]),
         program(
             "Commands/roost",

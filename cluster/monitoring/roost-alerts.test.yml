@@ -275,6 +275,15 @@ tests:
       - {eval_time: 10m, expr: *firing, exp_samples: [{labels: '{alertname="RoostBackupTrouble"}', value: 1}]}
       - {eval_time: 11m, expr: *firing, exp_samples: []}
 
+  - name: the follower stops, and catches up
+    interval: 1m
+    input_series:
+      - {series: 'roost_backup_lag_seconds{job="roost", instance="n1"}', values: 3+60x11 3}
+    promql_expr_test:
+      - {eval_time: 10m, expr: *firing, exp_samples: []}
+      - {eval_time: 11m, expr: *firing, exp_samples: [{labels: '{alertname="RoostBackupLags"}', value: 1}]}
+      - {eval_time: 12m, expr: *firing, exp_samples: []}
+
   - name: the last backup becomes 36 hours old
     interval: 1m
     input_series:

@@ -223,6 +223,14 @@ groups:
           summary: The last backup has failed, lacks data, or has ended with a warning.
           command: roost status --check
 
+      - alert: RoostBackupLags
+        expr: min by (job) (roost_backup_lag_seconds) > 60
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Changes of accounts have not been saved for {{ $value | humanizeDuration }}.
+          command: journalctl -u roost-follow -n 50
+
       - alert: RoostNoBackup
         expr: max by (job) (roost_backup_timestamp_seconds) == 0
         for: 1h

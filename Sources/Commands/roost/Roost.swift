@@ -35,6 +35,7 @@ struct Roost: AsyncParsableCommand {
             NodeCommand.self, InitCommand.self, StatusCommand.self, RingCommand.self, AddCommand.self,
             RemoveCommand.self, ReplaceCommand.self, ForgetCommand.self, RebalanceCommand.self, UserCommand.self,
             TopCommand.self, DashboardCommand.self, ReadTokenCommand.self, BackupCommand.self, RestoreCommand.self,
+            ReopenCommand.self,
             UpgradeCommand.self, ConfigCommand.self, CertificateCommand.self, SignUpCommand.self, InviteCommand.self,
             AuditCommand.self, ReportsCommand.self, NewPasswordCommand.self, RecoveryCommand.self,
             QueueCommand.self, GroupCommand.self, ChatCommand.self, SendCommand.self, ListenCommand.self,

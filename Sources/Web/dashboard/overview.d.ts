@@ -73,6 +73,7 @@ export interface Overview {
     slots: Record<string, number>;
     backup?: { atMs: number };
     backupKnown: boolean;
+    follower?: { atMs: number; target?: string; savedAtMs: number; failure?: string };
     backupRun?: {
         hasBegunAnew: boolean;
         hasMovedToNodeDisk: boolean;

@@ -12,6 +12,8 @@ public struct BackupNotes: Equatable, Sendable {
     var monthly: Int = 0
     /// The time of the backup before, which may be deleted by now; 0 for none.
     var previous: WallTime = 0
+    /// The last piece of changes that existed before the run; `nil` if the run did not look.
+    var lastChange: ChangePosition?
 
     /// Whether the run could not read everything, or met an open loss.
     public var lacksData: Bool { !lacks.isEmpty || lost != nil }
@@ -23,6 +25,7 @@ public struct BackupNotes: Equatable, Sendable {
         writer.write(lost != nil)
         lost?.write(to: &writer)
         writer.writeNumber(previous)
+        lastChange?.write(to: &writer)
     }
 
     /// It leaves further bytes unread, so a later release can append fields.
@@ -34,6 +37,7 @@ public struct BackupNotes: Equatable, Sendable {
         notes.lacks = try .read(from: &reader)
         if try reader.readBool() { notes.lost = try BackupGaps.read(from: &reader) }
         notes.previous = try reader.readWallTime()
+        if reader.left > 0 { notes.lastChange = try ChangePosition.read(from: &reader) }
         return notes
     }
 }

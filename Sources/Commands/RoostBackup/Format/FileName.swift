@@ -4,7 +4,7 @@ import RoostCore
 struct FileName: Hashable, CustomStringConvertible {
     static let numberMax = 1 << 40
     /// The names of locks begin with this.
-    static let lockPrefix = "backup.lock"
+    static let lockPrefix = TargetPart.backup.lockPrefix
 
     /// What a file is for the index or the pack of its name.
     enum Role: String, Hashable {

@@ -24,6 +24,8 @@ public struct BackupRun: Sendable {
     public var pacePercent = 100
     /// How much of the older packs to read again; `nil` for enough to read all within a month.
     public var recheckBytes: Int?
+    /// The changes in the same place.
+    public var changes: (any BackupTarget)?
 
     let target: any BackupTarget
     let cluster: any BackupCluster
@@ -70,10 +72,11 @@ public struct BackupRun: Sendable {
         new.notes = BackupNotes(
             isWithoutMedia: files == nil, weekly: retention.weekly, monthly: retention.monthly,
             previous: catalog.newest?.time ?? 0)
+        if let changes { new.notes?.lastChange = try await ChangeArchive(changes, keys: keys).end() }
         let (index, recheckedBytes): (BackupIndex, Int) = try await save(new, in: archive, &catalog)
         catalog.add(index)
         var pruning = PruneRun(target, asking: cluster, observer: observer)
-        pruning.change = change
+        (pruning.change, pruning.changes) = (change, changes)
         var pruned: PruneRun.Outcome?
         await observer.tidy {
             pruned = try await pruning.prune(BackupArchive(target, keys: keys), &catalog, readsNewest: false)

@@ -51,6 +51,8 @@ public struct PruneRun: Sendable {
     public var only: Int?
     /// Whether to change nothing.
     public var isDryRun: Bool = false
+    /// The changes in the same place.
+    public var changes: (any BackupTarget)?
 
     private let target: any BackupTarget
     private let cluster: (any BackupCluster)?
@@ -136,6 +138,7 @@ public struct PruneRun: Sendable {
         outcome.deleted = all.filter { outcome.staying[$0] == nil }.reversed()
         let unused: [FileName] = catalog.unused(archive.lengths.keys, by: Set(outcome.staying.keys))
         outcome.freedBytes = unused.reduce(0) { $0 + (archive.lengths[$1] ?? 0) }
+        await observer.tidy { outcome.freedBytes += try await pruneChanges(archive, staying: outcome.staying) }
         guard !isDryRun else { return outcome }
         do {
             try await target.delete(unused)
@@ -146,6 +149,20 @@ public struct PruneRun: Sendable {
         // Only now has a full target room for that.
         await archive.mark(damaged: damaged.subtracting(unused), observer: observer)
         return outcome
+    }
+
+    /// Deletes the changes that only weekly, monthly or deleted backups need. Returns their length.
+    private func pruneChanges(_ archive: BackupArchive, staying: [Int: Retention.Reason]) async throws -> Int {
+        guard let changes, let oldest = staying.filter({ $0.value != .weekly && $0.value != .monthly }).keys.min()
+        else { return 0 }
+        let saved = try await ChangeArchive(changes, keys: nil)
+        guard !saved.lengths.isEmpty else { return 0 }
+        let unused: [ChangeName] = saved.names(upTo: try await archive.lastChange(before: oldest))
+        for name in unused where !isDryRun {
+            try await changes.delete("\(name)")
+            try await target.renewLock()
+        }
+        return unused.reduce(0) { $0 + (saved.lengths[$1] ?? 0) }
     }
 
     private func choice(_ retention: Retention, _ catalog: BackupCatalog) -> [Int: Retention.Reason] {

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostNode
 
 /// Fills an empty cluster from a backup. It keeps no state: after an interruption it writes everything again.
 public struct RestoreRun: Sendable {
@@ -43,7 +44,7 @@ public struct RestoreRun: Sendable {
             _ write: @escaping @Sendable () async throws -> Void
         ) async throws {
             if running == Writes.countMax { done += try await group.next() ?? 0 } else { running += 1 }
-            observer.show(BackupProgress(stage: .restoring, done: done, total: total, bytes: done))
+            observer.show(BackupProgress(stage: .restoring, done: min(done, total), total: total, bytes: done))
             group.addTask {
                 try await write()
                 return bytes
@@ -61,6 +62,8 @@ public struct RestoreRun: Sendable {
 
     /// Whether to restore what is whole of a damaged backup.
     public var isPartial: Bool = false
+    /// The changes after the backup.
+    public var replay: ChangeReplay?
 
     private var archive: BackupArchive
     private let cluster: any BackupCluster
@@ -83,7 +86,7 @@ public struct RestoreRun: Sendable {
     /// Checks the cluster and the whole backup, and only then writes.
     public func run(_ index: BackupIndex) async throws -> Outcome {
         let facts: ClusterFacts = try await facts(of: index)
-        try await cluster.checkRestore(of: facts, backupAt: index.time)
+        try await cluster.checkRestore(of: facts, backupAt: time(of: index))
         if let flaw = index.flaw {
             let effect: String =
                 index.notes == nil
@@ -100,18 +103,45 @@ public struct RestoreRun: Sendable {
         let salvage = try await Salvage(index, damaged: check.damaged, in: lenient.archive, files: type(of: files))
         var gaps: BackupGaps = salvage.gaps
         for known in [index.notes?.lacks, index.notes?.lost] { gaps.add(known ?? BackupGaps()) }
+        gaps.files.subtract(
+            try await lenient.wholeFiles(among: gaps.files.subtracting(salvage.gaps.files), in: salvage.index))
         return try await lenient.write(salvage, damaged: check.damaged, lacking: gaps, facts: facts)
+    }
+
+    /// The nodes resume a restore only with the same time. Other changes need an empty cluster, because no value ever
+    /// gives way to an older one. So the last piece moves the time back, by less than a second.
+    private func time(of index: BackupIndex) -> WallTime {
+        guard let last = replay?.last else { return index.time }
+        return index.time - .milliseconds(UInt64(1 + (last.series * 499 + last.piece) % 997))
+    }
+
+    /// A file that the cluster has lost may have been saved before.
+    private func wholeFiles(among names: Set<String>, in index: BackupIndex) async throws -> Set<String> {
+        var whole: Set<String> = []
+        for pack in index.packs where !names.isEmpty {
+            for entry in try await archive.table(of: pack, key: index.key)
+            where entry.key.kind == .file && pack.isCurrent(entry) && names.contains(entry.key.name) {
+                whole.insert(entry.key.name)
+            }
+        }
+        return whole
     }
 
     private func write(
         _ salvage: Salvage, damaged: Set<FileName>, lacking gaps: BackupGaps, facts: ClusterFacts
     ) async throws -> Outcome {
         let index: BackupIndex = salvage.index
-        try await cluster.beginRestore(of: facts, backupAt: index.time)
+        try await cluster.beginRestore(of: facts, backupAt: time(of: index))
+        var update = AccountUpdate(changes: replay?.changes ?? RegisterChanges(), counts: index.counts)
         do {
             try await withThrowingTaskGroup(of: Int.self) { group in
                 var writes = Writes(observer: observer, total: index.packs.reduce(0) { $0 + $1.currentBytes })
-                try await restoreAccounts(of: index, damaged: damaged, &writes, &group)
+                try await restoreAccounts(of: index, damaged: damaged, &update, &writes, &group)
+                // Single registers of an account that the backup lacks would make a broken one.
+                if !salvage.gaps.hasUnknown {
+                    let lacking: Set<String> = salvage.gaps.accounts.union(index.notes?.lacks.accounts ?? [])
+                    try await restore(update.newAccounts(except: lacking), &writes, &group)
+                }
                 // Nodes keep an old picture only if an account shows it.
                 try await writes.finish(&group)
                 try await restoreFiles(of: index, rebuilt: salvage.rebuilt, &writes, &group)
@@ -121,7 +151,7 @@ public struct RestoreRun: Sendable {
             let isRecorded: Bool = gaps.isEmpty ? false : try await cluster.recordLoss(of: gaps)
             try await cluster.finishRestore()
             let rebuilt = Set<String>(salvage.rebuilt.values.joined().map(\.name))
-            return Outcome(counts: index.counts, gaps: gaps, rebuiltFiles: rebuilt, isRecorded: isRecorded)
+            return Outcome(counts: update.counts, gaps: gaps, rebuiltFiles: rebuilt, isRecorded: isRecorded)
         } catch {
             throw Interrupted(cause: error, number: index.number)
         }
@@ -139,7 +169,7 @@ public struct RestoreRun: Sendable {
     }
 
     private func restoreAccounts(
-        of index: BackupIndex, damaged: Set<FileName>, _ writes: inout Writes,
+        of index: BackupIndex, damaged: Set<FileName>, _ update: inout AccountUpdate, _ writes: inout Writes,
         _ group: inout ThrowingTaskGroup<Int, any Error>
     ) async throws {
         for pack in index.packs {
@@ -153,10 +183,16 @@ public struct RestoreRun: Sendable {
                 contents = try archive.contents(of: pack, file: file, key: index.key).filter { isWanted($0.entry) }
                     .map(\.bytes)
             }
-            for batch in RestoreRun.batches(of: contents) {
-                try await writes.start(in: &group, bytes: batch.reduce(0) { $0 + $1.count }) {
-                    try await accounts.restore(batch)
-                }
+            try await restore(zip(wanted, contents).map { try update.apply(to: $1, of: $0) }, &writes, &group)
+        }
+    }
+
+    private func restore(
+        _ contents: [[UInt8]], _ writes: inout Writes, _ group: inout ThrowingTaskGroup<Int, any Error>
+    ) async throws {
+        for batch in RestoreRun.batches(of: contents) {
+            try await writes.start(in: &group, bytes: batch.reduce(0) { $0 + $1.count }) {
+                try await accounts.restore(batch)
             }
         }
     }

@@ -35,6 +35,20 @@ public struct BackupArchive: Sendable {
         return index
     }
 
+    /// The number of the newest backup that began by this time.
+    public func number(at time: WallTime) async throws -> Int? {
+        for number in numbers where try await index(number).time <= time { return number }
+        return nil
+    }
+
+    /// The last piece of changes that a backup is known to contain. If it does not say, an earlier one answers.
+    func lastChange(before backup: Int) async throws -> ChangePosition {
+        for number in numbers where number <= backup {
+            if let position = try await indexIfUsable(number)?.notes?.lastChange { return position }
+        }
+        return ChangePosition()
+    }
+
     func chosenNumber(_ number: Int?) throws -> Int {
         // A run removes its packs if it fails. So without a lock, packs show that an index has existed.
         let known: [Int] = hasLock || number != nil ? numbers : lengths.keys.map(\.number)

@@ -11,7 +11,7 @@ public struct BackupCatalog: Sendable {
     /// The indexes that cannot be read, the newest first.
     public private(set) var unusable: [(number: Int, file: UnusableFile)] = []
     /// The newest index that can be read.
-    private(set) var newest: BackupIndex?
+    public private(set) var newest: BackupIndex?
     /// As the last run has stored it.
     private(set) var retention = Retention()
     /// The packs that a reading has found damaged.

@@ -2,6 +2,8 @@
 public protocol BackupTarget: Sendable, CustomStringConvertible {
     /// The lengths of the files, by name.
     func list() async throws -> [String: Int]
+    /// The length of a file; `nil` if it is missing.
+    func length(of name: String) async throws -> Int?
     /// A part of a file; `nil` if the file is missing. Bytes that the disk has lost are left out.
     func read(_ name: String, _ range: Range<Int>) async throws -> [UInt8]?
     /// Stores a file for good. It appears whole or not at all.
@@ -16,7 +18,21 @@ public protocol BackupTarget: Sendable, CustomStringConvertible {
     func unlock() async throws
 }
 
+/// The two sets of files in one place. Each has its own lock and its own listing. The raw value begins their names.
+public enum TargetPart: String, Sendable {
+    /// Indexes and packs.
+    case backup
+    /// What `roost backup --follow` writes.
+    case changes
+
+    /// The names of locks begin with this.
+    var lockPrefix: String { "\(rawValue).lock" }
+}
+
 extension BackupTarget {
+    /// Looks it up in the listing.
+    public func length(of name: String) async throws -> Int? { try await list()[name] }
+
     /// A lock that cannot run out needs nothing.
     public func renewLock() async throws {}
 

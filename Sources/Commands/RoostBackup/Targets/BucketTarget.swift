@@ -17,13 +17,15 @@ public actor BucketTarget: BackupTarget {
     private let client: S3Client
     private let prefix: String
     private let patience: Patience
-    private let holder = LockHolder()
+    private let part: TargetPart
+    private let holder: LockHolder
     private var renewedAt: Date?
     /// Until then a failure is a wrong option rather than an outage.
     private var hasAnswered = false
 
     /// Names the backups below `folders` in a bucket.
-    public init(_ client: S3Client, bucket: String, folders: [String], patience: Patience) {
+    public init(_ client: S3Client, bucket: String, folders: [String], patience: Patience, part: TargetPart = .backup) {
+        (self.part, holder) = (part, LockHolder(of: part))
         self.client = client
         self.patience = patience
         prefix = folders.map { "\($0)/" }.joined()
@@ -32,8 +34,11 @@ public actor BucketTarget: BackupTarget {
 
     /// The lengths of the files, by name.
     public func list() async throws -> [String: Int] {
-        try await objects("backup").mapValues(\.length)
+        try await objects(part.rawValue).mapValues(\.length)
     }
+
+    /// The length of a file; `nil` if it is missing.
+    public func length(of name: String) async throws -> Int? { try await ask(name) { try await $0.length(of: $1) } }
 
     /// A part of a file; `nil` if the file is missing.
     public func read(_ name: String, _ range: Range<Int>) async throws -> [UInt8]? {
@@ -67,13 +72,13 @@ public actor BucketTarget: BackupTarget {
     public func lock() async throws {
         if let renewedAt {
             if abs(renewedAt.timeIntervalSinceNow) < BucketTarget.renewalSeconds { return }
-            guard try await ask(holder.name, { try await $0.length(of: $1) }) != nil else {
+            guard try await length(of: holder.name) != nil else {
                 throw BackupError.target(description, reason: "this run has lost its lock. Run the backup again")
             }
         }
         let now = Date()
         try await put(holder.name, Array("A backup is running.\n".utf8))
-        var locks: [String: S3Object] = try await objects(FileName.lockPrefix)
+        var locks: [String: S3Object] = try await objects(part.lockPrefix)
         guard let own = locks.removeValue(forKey: holder.name) else {
             throw BackupError.target(description, reason: "the server does not list an object that it has just stored")
         }

@@ -6,11 +6,13 @@ public actor FolderTarget: BackupTarget {
     /// The folder's path.
     public nonisolated let description: String
     private let files = SystemFiles()
+    private let part: TargetPart
     private var held: OpenFile?
     private var nodeDirectory: String?
 
     /// Names a folder. The first backup creates it.
-    public init(_ path: String) {
+    public init(_ path: String, part: TargetPart = .backup) {
+        self.part = part
         description = path.count > 1 && path.hasSuffix("/") ? String(path.dropLast()) : path
     }
 
@@ -38,12 +40,17 @@ public actor FolderTarget: BackupTarget {
         guard access(description, F_OK) == 0 || errno != ENOENT else {
             throw BackupError.noFolder(description)
         }
-        for name in try explained({ try files.names(in: description) }) where name.hasPrefix("backup") {
-            var status = stat()
-            if stat(path(name), &status) != 0, errno != ENOENT { throw failure(path(name), errno) }
-            if status.st_mode & S_IFMT == S_IFREG { lengths[name] = Int(status.st_size) }
+        for name in try explained({ try files.names(in: description) }) where name.hasPrefix(part.rawValue) {
+            lengths[name] = try length(of: name)
         }
         return lengths
+    }
+
+    /// The length of a file; `nil` if it is missing.
+    public func length(of name: String) throws -> Int? {
+        var status = stat()
+        if stat(path(name), &status) != 0, errno != ENOENT { throw failure(path(name), errno) }
+        return status.st_mode & S_IFMT == S_IFREG ? Int(status.st_size) : nil
     }
 
     /// A part of a file; `nil` if the file is missing.
@@ -63,7 +70,7 @@ public actor FolderTarget: BackupTarget {
 
     /// Syncs the bytes under another name, and then renames them.
     public func write(_ name: String, _ bytes: [UInt8]) throws {
-        let unfinished: String = path("backup.unfinished")
+        let unfinished: String = path("\(part.rawValue).unfinished")
         // A new file, so that neither the mode nor the target of a leftover counts.
         unlink(unfinished)
         defer { unlink(unfinished) }
@@ -87,7 +94,7 @@ public actor FolderTarget: BackupTarget {
     public func lock() throws {
         guard held == nil else { return }
         try explained { try files.makeDirectory(description) }
-        let name: String = path(FileName.lockPrefix)
+        let name: String = path(part.lockPrefix)
         let descriptor: Int32 = open(name, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o600)
         guard descriptor >= 0 else { throw failure(description, errno) }
         let code: Int32 = flock(descriptor, LOCK_EX | LOCK_NB) == 0 ? 0 : errno
@@ -104,7 +111,12 @@ public actor FolderTarget: BackupTarget {
     public func unlock() throws {
         guard let file = held.take() else { return }
         defer { files.close(file) }
-        try delete(FileName.lockPrefix)
+        // While its disk was away, another process may have made a lock of this name.
+        var (opened, named) = (stat(), stat())
+        guard fstat(file.descriptor, &opened) == 0, stat(file.path, &named) == 0, opened.st_ino == named.st_ino else {
+            return
+        }
+        try delete(part.lockPrefix)
     }
 
     /// By default, a node refuses files while less than a tenth of its disk is free. Backups that are tiny beside

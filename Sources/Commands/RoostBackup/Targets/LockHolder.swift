@@ -7,7 +7,7 @@ struct LockHolder {
     /// The same for all processes that see each other's ids.
     private let prefix: String
 
-    init() {
+    init(of part: TargetPart) {
         var namespace = stat()
         var machine = UInt64.random(in: 0...UInt64.max)
         if stat("/proc/self/ns/pid", &namespace) == 0,
@@ -16,7 +16,7 @@ struct LockHolder {
         {
             machine = SHA256.hash64(Array(boot) + Array("\(namespace.st_ino)".utf8))
         }
-        prefix = "\(FileName.lockPrefix)-\(hexadecimal(machine))-"
+        prefix = "\(part.lockPrefix)-\(hexadecimal(machine))-"
     }
 
     /// The name of this process's lock.

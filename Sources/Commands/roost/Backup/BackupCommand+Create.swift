@@ -13,11 +13,14 @@ extension BackupCommand {
         private static let niceness: Int32 = 5
         /// Guesses at a command, which must not become folders full of secrets.
         private static let verbs: Set<String> = [
-            "-", "check", "help", "info", "ls", "now", "prune", "restore", "run", "show", "start", "status", "stop",
+            "-", "check", "follow", "help", "info", "ls", "now", "prune", "restore", "run", "show", "start", "status",
+            "stop",
         ]
 
         @OptionGroup var options: TargetOptions
         @OptionGroup var keeping: KeepOptions
+        @Flag(help: "Keep running, and save each change of accounts, keys and groups within seconds.")
+        var follow: Bool = false
         @Flag(help: "Fetch everything, and build on no earlier backup.")
         var full = false
         @Flag(help: "Leave out the files that users have sent.")
@@ -53,6 +56,7 @@ extension BackupCommand {
         func run() async throws {
             // A limit on the size of files then fails the write, and the run can clean up.
             signal(SIGXFSZ, SIG_IGN)
+            if follow { return try await runFollower() }
             if percent < 100 { Create.lowerPriority() }
             let display = BackupDisplay(isJSON: options.json)
             let herald = BackupHerald(target: options.fullName, display: display)
@@ -74,6 +78,23 @@ extension BackupCommand {
             if !isUsable { throw ExitCode.failure }
         }
 
+        private func runFollower() async throws {
+            try await options.open { opened in
+                let found: NodeOption.Found = try await node.find(toChange: true)
+                for part in [opened.target, opened.changes] {
+                    try await (part as? FolderTarget)?.spare(found.directory)
+                }
+                try await found.withAdmin(opened.patience) { admin in
+                    var loop = FollowLoop(opened, admin, target: options.fullName, pacePercent: percent)
+                    try await loop.run {
+                        var own: TargetOptions.Opened = opened
+                        own.display = BackupDisplay(isJSON: options.json)
+                        _ = try await save(own, admin, BackupHerald(target: options.fullName, display: own.display))
+                    }
+                }
+            }
+        }
+
         /// Returns false if the backup lacks an account, or is damaged.
         private func save(
             _ opened: TargetOptions.Opened, _ admin: AdminClient, _ herald: BackupHerald
@@ -84,6 +105,7 @@ extension BackupCommand {
                 files: withoutMedia ? nil : ClusterFiles(admin: admin), observer: opened.display)
             (run.keys, run.change, run.isFull, run.pacePercent) = (opened.keys, keeping.change, full, percent)
             run.recheckBytes = try recheckBytes()
+            run.changes = opened.changes
             let outcome: BackupRun.Outcome = try await run.run(now: WallClock.now)
             var report = BackupReport(outcome.index)
             (report.pruned, report.recheckedBytes) = (outcome.pruned.map(PruneReport.init), outcome.recheckedBytes)

@@ -45,6 +45,7 @@ extension BackupCommand {
         private func prune(_ opened: TargetOptions.Opened, asking cluster: ClusterRestoration?) async throws {
             var run = PruneRun(opened.target, asking: cluster, observer: opened.display)
             (run.keys, run.change, run.only, run.isDryRun) = (opened.keys, keeping.change, number, dryRun)
+            run.changes = opened.changes
             let herald = BackupHerald(target: options.fullName, display: opened.display)
             let outcome: PruneRun.Outcome
             do {

@@ -11,13 +11,14 @@ struct BackupCommand: AsyncParsableCommand {
 
               roost key new backup.key
               roost backup /mnt/backup --key backup.key
+              roost backup /mnt/backup --key backup.key --follow
               roost backup verify /mnt/backup --key backup.key
 
             `roost backup create --help` lists the options. `roost restore` fills a new cluster.
 
             Exit codes: 0 done, 1 failed, 2 a backup is unusable, 64 wrong usage, 75 another backup is running.
             """,
-        subcommands: [Create.self, Verify.self, List.self, Prune.self], defaultSubcommand: Create.self)
+        subcommands: [Create.self, Verify.self, List.self, Prune.self, Unfollow.self], defaultSubcommand: Create.self)
 
     struct Verify: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
@@ -29,14 +30,19 @@ struct BackupCommand: AsyncParsableCommand {
 
         func run() async throws {
             try await options.open { opened in
+                let archive = try await BackupArchive(opened.target, keys: opened.keys)
                 var check = BackupCheck(
-                    try await BackupArchive(opened.target, keys: opened.keys), accounts: ClusterAccounts.self,
+                    archive, accounts: ClusterAccounts.self,
                     files: ClusterFiles.self, observer: opened.display)
                 let verdicts: [BackupCheck.Verdict] = try await check.verdicts(only: number)
                 var listing = BackupListing()
                 for verdict in verdicts.reversed() {
                     if let index = verdict.index, verdict.faults.isEmpty { listing.backups.append(BackupReport(index)) }
                     for fault in verdict.faults + verdict.flaws { listing.add(fault, of: verdict.number) }
+                }
+                if let index = verdicts.first?.index {
+                    let changes = try await ChangeArchive(opened.changes, keys: opened.keys)
+                    listing.add(try await ChangeReplay(changes, after: index, in: archive), after: index)
                 }
                 let passed: String = "These were read in full, and can be restored:\n\(listing.table)"
                 try opened.display.result(listing, text: listing.backups.isEmpty ? "No backup has passed." : passed)
@@ -76,6 +82,10 @@ struct BackupCommand: AsyncParsableCommand {
                     listing.backups[place].isDamaged = true
                 }
                 for (number, file) in catalog.unusable.reversed() { listing.add(file, of: number) }
+                if let index = catalog.newest {
+                    let changes = try await ChangeArchive(opened.changes, keys: opened.keys)
+                    listing.add(try await ChangeReplay(changes, after: index, in: archive, extent: .end), after: index)
+                }
                 try opened.display.result(
                     listing, text: "\(listing.table)\nNot checked: their contents. roost backup verify reads them.")
                 try listing.requireNoFault()

@@ -23,6 +23,8 @@ struct BackupReport: Encodable {
     /// These only after a restore.
     var filesWithoutRecord: [String]?
     var lastWholeNumber: Int?
+    var changesUntil: String?
+    var isClosed: Bool?
     /// These only after a run.
     var pruned: PruneReport?
     var recheckedBytes: Int?
@@ -74,6 +76,14 @@ struct BackupListing: Encodable {
 
     var backups: [BackupReport] = []
     private(set) var faults: [Fault] = []
+    /// The time up to which the changes after the newest or the chosen backup are saved.
+    private(set) var changesUntil: String?
+    private var changesAfter: Int?
+
+    mutating func add(_ replay: ChangeReplay, after index: BackupIndex) {
+        (changesUntil, changesAfter) = (replay.savedAt?.utcText, replay.savedAt.map { _ in index.number })
+        if let fault = replay.fault { add(fault, of: index.number) }
+    }
 
     mutating func add(_ file: UnusableFile, of number: Int) {
         faults.append(Fault(number: number, file: file.path, text: "\(file)"))
@@ -89,7 +99,11 @@ struct BackupListing: Encodable {
         }
         let headings: [String] = ["NUMBER", "TIME", "USERS", "GROUPS", "MESSAGES", "FILES", "SIZE", "WRITTEN", "KEY"]
         guard !rows.isEmpty else { return "" }
-        return (TextTable(headings, rows).lines + backups.flatMap(\.reservations)).joined(separator: "\n")
+        var lines: [String] = TextTable(headings, rows).lines + backups.flatMap(\.reservations)
+        if let changesUntil, let changesAfter {
+            lines.append("After backup \(changesAfter), the changes of accounts are saved up to \(changesUntil).")
+        }
+        return lines.joined(separator: "\n")
     }
 
     /// Names each unusable file once, and then fails.
@@ -98,6 +112,10 @@ struct BackupListing: Encodable {
         for (text, same) in Dictionary(grouping: faults, by: \.text).sorted(by: { $0.key < $1.key }) {
             Output.warning(
                 "Error: \(text) Backups that need it: \(same.map { "\($0.number)" }.joined(separator: ", "))")
+        }
+        if faults.contains(where: { $0.file.hasSuffix(".piece") || $0.file.hasSuffix(".head") }) {
+            Output.warning(
+                "A restore with --partial takes the changes before that file. A new backup needs no earlier ones.")
         }
         for line in advice { Output.warning(line) }
         throw BackupDisplay.unusable

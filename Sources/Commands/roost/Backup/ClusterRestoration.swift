@@ -14,6 +14,8 @@ struct ClusterRestoration: BackupCluster {
     var slots: Int?
     /// Whether a region serves without the others.
     var isAlone: Bool = false
+    /// Whether people stay out after the restore.
+    var staysClosed: Bool = false
 
     func facts() async throws -> ClusterFacts {
         let answer: ClusterFactsAnswer = try await Self.supported {
@@ -73,7 +75,14 @@ struct ClusterRestoration: BackupCluster {
         try await post("begin", facts, backupAt)
     }
 
-    func finishRestore() async throws { _ = try await finish() }
+    func finishRestore() async throws {
+        guard staysClosed else { return _ = try await finish() }
+        do {
+            try await admin.post("/admin/v1/restoration/hold", json: [String: String]())
+        } catch ClientError.refused(_, status: 404, _, _) {
+            throw Refused("The node's release does not know --closed. Leave it out to let people in.")
+        }
+    }
 
     /// Returns the name of the region if the cluster stays closed until it is linked. It may be repeated.
     func finish() async throws -> String? {

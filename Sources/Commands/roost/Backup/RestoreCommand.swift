@@ -18,7 +18,8 @@ struct RestoreCommand: AsyncParsableCommand {
 
             To go back on a host that has data, begin with: roost setup --restore --set-aside
 
-            What happened after the backup is lost. Accounts and devices that were removed since then come back.
+            It adds the changes that `roost backup --follow` has saved, also to an older --number. All else that \
+            happened after the backup is lost: accounts and devices that were removed since then come back.
 
             Exit codes: 0 done, 1 failed, 2 the backup is unusable, 64 wrong usage.
             """)
@@ -34,10 +35,14 @@ struct RestoreCommand: AsyncParsableCommand {
     var alone: Bool = false
     @Flag(help: "If the backup is damaged, restore all that is whole, and list the rest.")
     var partial: Bool = false
+    @OptionGroup var replaying: ReplayOptions
+    @Flag(help: "Keep people out until you have looked, and run `roost reopen`.")
+    var closed: Bool = false
     @OptionGroup var node: NodeOption
 
     func validate() throws {
         guard expect ?? 1 >= 1 else { throw ValidationError("--expect must be at least 1.") }
+        guard !closed || !alone else { throw ValidationError("With --closed, give --alone to roost reopen.") }
         guard let slots else { return }
         guard expect != nil else { throw ValidationError("--slots needs --expect.") }
         guard SlotCount(slots) != nil else {
@@ -48,26 +53,31 @@ struct RestoreCommand: AsyncParsableCommand {
     func run() async throws {
         try await options.open { opened in
             let archive = try await BackupArchive(opened.target, keys: opened.keys)
-            let index: BackupIndex = try await archive.chosen(number)
+            let index: BackupIndex = try await replaying.backup(number, in: archive)
             let report = BackupReport(index)
             opened.display.say("Backup \(report.number) of \(report.shownTime) has \(report.contents).")
             for line in report.reservations { opened.display.say(line) }
             let doubt: RestoreDoubt? = await RestoreDoubt(index, in: archive)
             try doubt?.raise(on: opened.display, isChosen: number != nil)
+            let replay: ChangeReplay? = try await replaying.changes(
+                after: index, in: archive, opened, isPartial: partial)
             var region: String?
             var outcome: RestoreRun.Outcome?
             try await node.find(toChange: true).withAdmin(opened.patience) { admin in
                 let interruption = Interruption(
                     saying: "\nThe restore is not complete. Run the command again, with --number \(index.number).")
                 defer { interruption.end() }
-                let cluster = ClusterRestoration(admin: admin, expect: expect, slots: slots, isAlone: alone)
+                let cluster = ClusterRestoration(
+                    admin: admin, expect: expect, slots: slots, isAlone: alone, staysClosed: closed)
                 var run = RestoreRun(
                     from: archive, cluster: cluster,
                     accounts: ClusterAccounts(admin: admin), files: ClusterFiles(admin: admin), observer: opened.display
                 )
-                run.isPartial = partial
+                (run.isPartial, run.replay) = (partial, replay)
                 outcome = try await run.run(index)
-                if index.facts.clusterVersion >= EpochRecord.regionsVersion { region = try await cluster.finish() }
+                if !closed, index.facts.clusterVersion >= EpochRecord.regionsVersion {
+                    region = try await cluster.finish()
+                }
             }
             var restored = BackupReport(index, counts: outcome?.counts)
             let gaps: BackupGaps = outcome?.gaps ?? BackupGaps()
@@ -81,10 +91,12 @@ struct RestoreCommand: AsyncParsableCommand {
                 opened.display.warn(RestoreCommand.rebuiltAdvice)
             }
             restored.lastWholeNumber = doubt?.whole?.number
+            (restored.changesUntil, restored.isClosed) = (replay?.savedAt?.utcText, closed ? true : nil)
             restored.warnings = opened.display.warnings
             try opened.display.result(restored, text: RestoreCommand.text(of: restored, lacking: gaps))
             if let region { opened.display.warn(RestoreCommand.linkAdvice(for: region)) }
-            opened.display.say(RestoreCommand.losses(since: report.shownTime))
+            opened.display.say(RestoreCommand.losses(since: report.shownTime, changesUntil: restored.changesUntil))
+            if closed { opened.display.say("\nNobody can connect yet. To let people in: roost reopen") }
         }
     }
 
@@ -111,21 +123,28 @@ struct RestoreCommand: AsyncParsableCommand {
         That includes pictures of profiles and groups, and backups of chats.
         """
 
-    private static func linkAdvice(for region: String) -> String {
+    static func linkAdvice(for region: String, repeating command: String = "the restore") -> String {
         """
         It serves nobody until it is linked again. Run in another region: roost region link HOST:PORT --name \(region). \
-        To serve without the other regions, repeat the restore with --alone.
+        To serve without the other regions, repeat \(command) with --alone.
         """
     }
 
-    private static func losses(since time: String) -> String {
-        """
+    private static func losses(since time: String, changesUntil: String?) -> String {
+        if let changesUntil {
+            return """
 
-        The cluster has forgotten what happened after \(time):
-          Lost: newer accounts, devices, groups and files, and newer messages that were not delivered yet.
-          Back: accounts and devices that were removed since then. They can log in again.
-          Undone: newer passwords, suspensions, blocks and changes of groups.
-        Repeat your deletions and suspensions now. Ask people to check their devices, passwords and groups.
-        """
+                Accounts, devices, keys and groups are as of \(changesUntil). Repeat later deletions and suspensions.
+                Messages and files are as of \(time). The cluster has forgotten newer ones.
+                """
+        }
+        return """
+
+            The cluster has forgotten what happened after \(time):
+              Lost: newer accounts, devices, groups and files, and newer messages that were not delivered yet.
+              Back: accounts and devices that were removed since then. They can log in again.
+              Undone: newer passwords, suspensions, blocks and changes of groups.
+            Repeat your deletions and suspensions now. Ask people to check their devices, passwords and groups.
+            """
     }
 }

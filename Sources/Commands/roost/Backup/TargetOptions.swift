@@ -32,9 +32,10 @@ struct TargetOptions: ParsableArguments {
     /// What a command works with.
     struct Opened {
         let target: any BackupTarget
+        let changes: any BackupTarget
         let keys: Keyring?
         let patience: Patience
-        let display: BackupDisplay
+        var display: BackupDisplay
     }
 
     private var isBucket: Bool { target.lowercased().hasPrefix(TargetOptions.scheme) }
@@ -64,9 +65,11 @@ struct TargetOptions: ParsableArguments {
         let patience = Patience(limit: try Self.limit(ofWait: wait)) { [wait] in
             display.remark("\($0). Trying again for \(wait).")
         }
-        let (target, exchange) = try connect(patience)
+        let (part, exchange) = try connect(patience)
         do {
-            try await work(Opened(target: target, keys: keys, patience: patience, display: display))
+            try await work(
+                Opened(target: part(.backup), changes: part(.changes), keys: keys, patience: patience, display: display)
+            )
         } catch {
             try await exchange?.close()
             throw display.end(with: error)
@@ -94,16 +97,19 @@ struct TargetOptions: ParsableArguments {
         return (bucket, Array(parts.dropFirst()))
     }
 
-    private func connect(_ patience: Patience) throws -> (any BackupTarget, HTTPExchange?) {
+    private func connect(_ patience: Patience) throws -> ((TargetPart) -> any BackupTarget, HTTPExchange?) {
         let place = try place()
         let settings = BucketSettings(
             store: place.map { TargetOptions.scheme + $0.bucket } ?? "", endpoint: endpoint ?? "", region: region,
             credentials: credentials ?? "", style: style.lowercased())
-        guard let place, let bucket = try settings.bucket() else { return (FolderTarget(target), nil) }
+        guard let place, let bucket = try settings.bucket() else { return ({ FolderTarget(target, part: $0) }, nil) }
         let surroundings = S3Client.Surroundings(
             credentials: try settings.keys(), seconds: { UInt64(Date().timeIntervalSince1970) })
         let exchange = HTTPExchange(for: bucket)
         let client = S3Client(bucket, surroundings) { request throws(S3Failure) in try await exchange.send(request) }
-        return (BucketTarget(client, bucket: place.bucket, folders: place.folders, patience: patience), exchange)
+        return (
+            { BucketTarget(client, bucket: place.bucket, folders: place.folders, patience: patience, part: $0) },
+            exchange
+        )
     }
 }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import RoostAdmin
 import RoostConnection
+import RoostCore
 import RoostOperator
 import RoostOverview
 
@@ -36,6 +37,9 @@ struct StatusCommand: AsyncParsableCommand {
         for finding in await FeatureChecks(node: node, page: page).run() { print(finding.text) }
         for finding in overview.findings { Output.line(finding.text) }
         guard let view = overview.view else { return }
+        if let lag = view.followerLag, let target = view.follower?.target {
+            Output.line("Changes are saved to \(target), with a lag of \(Words.span(seconds: lag.inSeconds)).")
+        }
         for line in view.draftLines + (view.regionLines.isEmpty ? [] : [""] + view.regionLines) { print(line) }
     }
 

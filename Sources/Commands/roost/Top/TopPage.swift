@@ -64,7 +64,10 @@ struct TopPage {
                 view.waiting.oldestAtMs.map { "the oldest for \(age($0))" },
             ],
             "Fullest": view.waiting.fullest.map { "\($0.user) \($0.messages)" },
-            "Backup": [view.backup.map { "\(age($0.atMs)) ago" } ?? (view.backupKnown ? "none" : "unknown")],
+            "Backup": [
+                view.backup.map { "\(age($0.atMs)) ago" } ?? (view.backupKnown ? "none" : "unknown"),
+                view.follower.map { "changes \(age($0.savedAtMs)) ago" },
+            ],
             "Time left": timeLeft,
             "Services": view.services.map { "\($0.name) \($0.word)" },
         ]

@@ -117,7 +117,7 @@ function backupOutcome(note) {
 }
 
 /** @param {Overview} view */
-export function diskPanel({ nodes, backup, backupRun, backupKnown, atMs }) {
+export function diskPanel({ nodes, backup, backupRun, backupKnown, follower, atMs }) {
     const days = Math.min(...nodes.flatMap(({ figures }) => figures?.certificates ?? [])
         .map(({ daysLeft }) => daysLeft));
     const left = days > 0 ? `${duration(days * 86_400_000)} left` : badge("expired", "critical");
@@ -128,6 +128,7 @@ export function diskPanel({ nodes, backup, backupRun, backupKnown, atMs }) {
         tightestDisk("Messages", nodes, "logDisk"), tightestDisk("Media", nodes, "mediaDisk"),
         ["Last backup", backup ? `${duration(atMs - backup.atMs)} ago` : backupKnown ? "never" : "not known"],
         ["Last run", backupOutcome(backupRun)],
+        ["Changes saved", follower ? `${duration(Math.max(0, atMs - follower.savedAtMs))} ago` : "only by backups"],
         ["Read in full", isRead ? `${duration(Math.max(0, atMs - readAtMs))} ago` : "not yet on every node"],
         ["Certificates", days === Infinity ? "none" : left],
     ]));

@@ -63,13 +63,29 @@ public struct SavedAccount: Sendable {
         writer.write(SavedAccount.format)
         writer.write(whole)
         writer.writeCount(records.count)
-        for (record, body) in records {
-            let logged: LogRecord = record.logRecord(slot: Slot(0))
-            writer.write(logged.kind)
-            writer.writeBytes(logged.head)
-            writer.writeBytes(body)
-        }
+        for (record, body) in records { SavedAccount.write(record, body: body, to: &writer) }
         return writer.bytes
+    }
+
+    /// Appends records to an encoded account. Its bundles stay packed, because they hold more than their records.
+    static func adding(_ records: [ReplicaRecord], to bytes: [UInt8]?, of whole: Address) throws(ByteReaderError)
+        -> [UInt8]
+    {
+        var writer = ByteWriter()
+        writer.write(SavedAccount.format)
+        writer.write(whole)
+        var rest = ByteReader(bytes.map { Array($0.dropFirst(writer.bytes.count)) } ?? [0])
+        writer.writeCount(try rest.readCount(limit: rest.left) + records.count)
+        writer.writeRaw(try rest.readRaw(rest.left))
+        for record in records { write(record, body: [], to: &writer) }
+        return writer.bytes
+    }
+
+    private static func write(_ record: ReplicaRecord, body: [UInt8], to writer: inout ByteWriter) {
+        let logged: LogRecord = record.logRecord(slot: Slot(0))
+        writer.write(logged.kind)
+        writer.writeBytes(logged.head)
+        writer.writeBytes(body)
     }
 
     mutating func add(_ record: ReplicaRecord, body: [UInt8] = []) {

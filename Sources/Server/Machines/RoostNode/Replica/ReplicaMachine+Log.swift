@@ -31,6 +31,7 @@ extension ReplicaMachine {
             for (record, location) in zip(records, locations) { setLocation(record, at: location) }
         case .answered(let records, let slot, let version, let gateway, let answer):
             for case .register(let key, let state) in records {
+                if journal.isOn, state.accepted == state.promised { journal.note(state, at: key) }
                 if accounts.beginsIdentity(state.value, at: key) { newIdentities.append(key.whole) }
                 // A round that began before this may have found the old member list on all disks.
                 if key.isGroup, accounts.list(of: key)?.hasUnpublishedChanges == true { unsequencedGroups.append(key) }
@@ -38,6 +39,7 @@ extension ReplicaMachine {
             for (record, location) in zip(records, locations) { setLocation(record, at: location) }
             if isCurrent(version, of: slot) { actions.append(.send(gateway, .reply(answer))) }
         case .copied(let slot, let records):
+            if journal.isOn { journal.note(records) }
             copiesDurable(records, of: slot, locations: locations)
             confirmRestored(slot, into: &actions)
             readWanted(into: &actions)

@@ -32,6 +32,7 @@ struct ReplicaMachine: Sendable {
     var copies = CopyProgress()
     var missing = MissingData()
     var repairs = RepairedDamage()
+    var journal = ChangeJournal()
 
     var sessions = SessionTable()
     var announcements = AnnouncementQueue()

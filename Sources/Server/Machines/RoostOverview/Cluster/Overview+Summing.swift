@@ -18,7 +18,9 @@ extension Overview {
             for (name, state) in part.services { note(state, of: name, on: node.name) }
             if let known = part.backup, known.atMs > backup?.atMs ?? 0 { (backup, backupKnown) = (known, true) }
             if let run = part.backupRun, run.atMs > backupRun?.atMs ?? 0 { backupRun = run }
+            if let note = part.follower, note.atMs > follower?.atMs ?? 0 { follower = note }
         }
+        if follower?.target == nil { follower = nil }
         if let run = backupRun, let last = backup, run.atMs < last.atMs, last.atMs <= atMs + .seconds(60) {
             backupRun = nil
         }

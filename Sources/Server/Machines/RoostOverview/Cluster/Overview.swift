@@ -43,6 +43,7 @@ package struct Overview: Codable, Sendable {
     package var backupKnown: Bool = false
     /// How the last run has ended; `nil` if an earlier release or a restore came after it.
     package var backupRun: BackupRunNote?
+    package var follower: FollowerNote?
     package var restoringSinceMs: WallTime?
     package var sent = Latency()
     package var delivery = Latency()

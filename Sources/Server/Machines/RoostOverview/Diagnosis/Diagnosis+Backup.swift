@@ -1,8 +1,24 @@
 import RoostCore
 
-/// How the last run of `roost backup` has ended. The next run replaces it.
+/// How the last run of `roost backup` has ended, and how far its follower is.
 extension Diagnosis {
     private static let readBackupLog: String = "journalctl -u roost-backup -n 50"
+    private static let lagMax = TimeSpan.seconds(60)
+
+    var follower: [Finding] {
+        guard view.restoringSinceMs == nil, let note = view.follower, let lag = view.followerLag,
+            lag > Self.lagMax || note.failure != nil
+        else { return [] }
+        let isSilent: Bool = view.atMs.since(note.atMs) > .seconds(30)
+        let reason: String = note.failure ?? (isSilent ? "the follower is silent" : "the follower is catching up")
+        return [
+            Finding(
+                kind: .backupLags, severity: .warning, cause: "the backup lacks changes of accounts (\(reason))",
+                effect: "a restore would undo what users and operators have changed", advice: "read its output with",
+                command: "journalctl -u roost-follow -n 50",
+                hint: "If you have stopped it for good, run `roost backup unfollow`.", since: note.savedAtMs)
+        ]
+    }
 
     var backupRun: [Finding] {
         guard view.restoringSinceMs == nil, let note = view.backupRun else { return [] }

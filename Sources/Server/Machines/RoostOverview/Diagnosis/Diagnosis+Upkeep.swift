@@ -9,7 +9,8 @@ extension Diagnosis {
         guard let since = view.restoringSinceMs else { return nil }
         return Finding(
             kind: .restore, severity: .critical, cause: "a restore is under way", effect: "no user can connect",
-            advice: "wait for it, or if it was interrupted, repeat", command: "roost restore DIR", since: since)
+            advice: "wait for it, or if it was interrupted, repeat", command: "roost restore DIR",
+            hint: "After a restore with --closed, run `roost reopen`.", since: since)
     }
 
     var drain: Finding? {

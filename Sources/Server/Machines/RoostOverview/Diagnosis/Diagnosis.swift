@@ -19,7 +19,7 @@ struct Diagnosis {
             damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup, fewCopies,
             regionAway, regionLink, dataLost, clockJump, damagedFiles, unreadable, lossNotStored,
         ]
-        let all: [Finding] = singles.compactMap { $0 } + services + backupRun
+        let all: [Finding] = singles.compactMap { $0 } + services + backupRun + follower
         return Finding.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }
             .sorted { $0.severity > $1.severity }
     }

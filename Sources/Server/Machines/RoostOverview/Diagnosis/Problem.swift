@@ -22,7 +22,7 @@ struct Finding {
         case noCluster, partition, noMajority, restore, nodeAway, brokenLink, diskFull, lossNotStored, slowDisk
         case dataLost, unreadable, damage, damagedFiles, memoryFull
         case regionAway, regionLink, wrongClock, clockJump, mediaFull, s3, push, reconnectStorm, slowNode, slowSent
-        case backupFailed, backupLacks, backupTarget, backupWarns
+        case backupFailed, backupLacks, backupTarget, backupWarns, backupLags
         case diskFilling, certificate, epochs, oldBackup, drain, move, settings, noBackup, backupOnNodeDisk, fewCopies
     }
 

@@ -75,6 +75,7 @@ package struct NodeContribution: Codable, Sendable {
     /// The latest one that the node knows of.
     package var backup: LastBackup?
     package var backupRun: BackupRunNote?
+    package var follower: FollowerNote?
 
     package init() {}
 

@@ -90,8 +90,10 @@ extension StoredKind {
 
     /// Which backups have a kind. They copy idle accounts unread, so only a restore can leave a register out.
     public enum Backup: Sendable {
-        /// Every backup.
+        /// Every backup, and `--follow` saves each change.
         case save
+        /// Every backup. It describes messages or files, so `--follow` saves only that it was emptied.
+        case withoutChanges
         /// Those without the option `--without-media`.
         case asMedia
     }

@@ -11,7 +11,7 @@ public enum StoredKind: String, CaseIterable, Sendable {
     case invitation, invitations, reset, signOn = "signon", signOnUser = "signonuser", reports, audit
     case groupSettings = "groupsettings", signUp = "signup", readToken = "readtoken", regionNote = "regionnote"
     case lastBackup = "lastbackup", backupRun = "backuprun", vapid, vapidOthers = "vapidothers", apns
-    case certificate, challenges, joins, filled
+    case certificate, challenges, joins, filled, held, follower
 
     /// The row of this kind.
     public var rules: Rules {
@@ -33,7 +33,7 @@ public enum StoredKind: String, CaseIterable, Sendable {
         // The messages, receipts and time of last visit of a user or a group.
         case .mailbox:
             Rules(
-                .other, check: nil, deletion: .byOwners, release: .byOwners, move: .follow, backup: .save,
+                .other, check: nil, deletion: .byOwners, release: .byOwners, move: .follow, backup: .withoutChanges,
                 restore: .resume)
         // An account's hold on an upload, or on a file of its chat backups.
         case .file:
@@ -55,7 +55,8 @@ public enum StoredKind: String, CaseIterable, Sendable {
         // MARK: Parts
         case .order:
             Rules(
-                .ofGroup, check: GroupOrder.self, deletion: .keep, release: .keep, move: .follow, backup: .save,
+                .ofGroup, check: GroupOrder.self, deletion: .keep, release: .keep, move: .follow,
+                backup: .withoutChanges,
                 restore: .resume)
         case .groups:
             Rules(
@@ -77,10 +78,14 @@ public enum StoredKind: String, CaseIterable, Sendable {
                 restore: .copy)
         case .quotas:
             Rules(
-                .ofUser, check: Quotas.self, deletion: .empty, release: .empty, move: .follow, backup: .save,
+                .ofUser, check: Quotas.self, deletion: .empty, release: .empty, move: .follow, backup: .withoutChanges,
                 restore: .copy)
-        // Push subscriptions, and the list of the files of chat backups.
-        case .push, .backup:
+        // The list of the files of chat backups. A list that is newer than the saved files would open nothing.
+        case .backup:
+            Rules(
+                .ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, backup: .withoutChanges,
+                restore: .copy)
+        case .push:
             Rules(.ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, backup: .save, restore: .copy)
         // The time of creation. It is not in the account, because older nodes refuse an account with another field.
         case .created:
@@ -92,7 +97,8 @@ public enum StoredKind: String, CaseIterable, Sendable {
         // A mailbox with the losses that senders must not learn of yet.
         case .withheld:
             Rules(
-                .ofUser, check: nil, deletion: .byOwners, release: .keep, move: .follow, backup: .save, restore: .copy)
+                .ofUser, check: nil, deletion: .byOwners, release: .keep, move: .follow, backup: .withoutChanges,
+                restore: .copy)
         // Old copies of a user who has left must stay fenced, whoever has the name.
         case .home:
             Rules(
@@ -121,7 +127,7 @@ public enum StoredKind: String, CaseIterable, Sendable {
             .vapidOthers, .apns:
             Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .copy)
         // A new cluster key would not open a former certificate, and a used join token must not return.
-        case .certificate, .challenges, .joins, .filled:
+        case .certificate, .challenges, .joins, .filled, .held, .follower:
             Rules(
                 .ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .leaveOut)
         }

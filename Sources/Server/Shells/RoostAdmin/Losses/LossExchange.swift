@@ -32,6 +32,12 @@ package actor LossExchange: Service {
     private static let pause: Duration = .milliseconds(200)
 
     let ledger: LossLedger
+
+    /// When a loss of registers was last found or accepted, as far as this node knows; 0 for never.
+    package var registersLostAt: WallTime {
+        ledger.book.losses.filter(\.lost.mayUndoChanges).map { $0.acceptedAtMs ?? $0.foundAtMs }.max() ?? 0
+    }
+
     let control: any NodeControl
     /// This node's versions at the end of its last exchange with each node.
     private var shared: [NodeID: LossBook.Versions] = [:]

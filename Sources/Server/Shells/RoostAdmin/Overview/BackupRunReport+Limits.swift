@@ -3,18 +3,25 @@ import RoostCore
 import RoostOverview
 
 extension BackupRunReport {
-    private static let textBytesMax: Int = 400
     private static let warningsMax: Int = 5
 
     /// Within the limits of a request, and of what is stored.
     package var shortened: BackupRunReport {
-        func short(_ text: String) -> String {
-            text.split(separator: "\n").joined(separator: " ").excerpt(bytesMax: Self.textBytesMax)
-        }
         var report: BackupRunReport = self
         (report.id, report.target) = (id.excerpt(bytesMax: 64), target.excerpt(bytesMax: 1024))
         (report.failure, report.lacks) = (failure.map(short), lacks.map(short))
         report.warnings = warnings?.prefix(Self.warningsMax).map(short)
         return report
     }
+}
+
+extension FollowerReport {
+    /// Within the same limits.
+    package var shortened: FollowerReport {
+        FollowerReport(target: target?.excerpt(bytesMax: 1024), lagMs: lagMs, failure: failure.map(short))
+    }
+}
+
+private func short(_ text: String) -> String {
+    text.split(separator: "\n").joined(separator: " ").excerpt(bytesMax: 400)
 }

@@ -17,12 +17,19 @@ actor ClusterNotes {
         let note: BackupRunNote
     }
 
+    private struct FollowerRecord: ClusterRecord {
+        static let kind: StoredKind = .follower
+        let note: FollowerNote
+    }
+
     private static let waitMax = TimeSpan.milliseconds(300)
 
     private let registers: any RegisterService
     private let audit: AuditTrail
     private(set) var backup: LastBackup?
     private(set) var backupRun: BackupRunNote?
+    private(set) var follower: FollowerNote?
+    private var followerStoredAt: Instant?
     private(set) var isBackupKnown: Bool = false
     private var entries: [AuditEntry] = []
     private var readAt: Instant?
@@ -68,6 +75,15 @@ actor ClusterNotes {
         return note
     }
 
+    /// A follower reports every few seconds. The register only makes a restart remember that there is one.
+    func store(_ note: FollowerNote) async throws {
+        if follower?.target != note.target || note.target == nil { followerStoredAt = nil }
+        follower = note
+        guard followerStoredAt.map({ Instant.now.since($0) >= .seconds(30) }) ?? true else { return }
+        try await registers.update(FollowerRecord.self) { $0 = FollowerRecord(note: note) }
+        followerStoredAt = Instant.now
+    }
+
     /// Reads the registers if the last reading is older. It waits only briefly, and the reading then goes on alone.
     func refresh(after age: TimeSpan) async throws {
         guard !isReading, readAt.map({ Instant.now.since($0) >= age }) ?? true else { return }
@@ -83,6 +99,11 @@ actor ClusterNotes {
             let runBefore: BackupRunNote? = backupRun
             let run: RunRecord? = try await registers.record(RunRecord.self)
             if backupRun == runBefore { backupRun = run?.note }
+            let followed: FollowerNote? = try await registers.record(FollowerRecord.self)?.note
+            // Only the node that gets the reports knows better than the register.
+            if followerStoredAt.map({ Instant.now.since($0) >= .seconds(60) }) ?? true {
+                follower = followed ?? follower
+            }
             let before: LastBackup? = backup
             let stored: BackupRecord? = try await registers.record(BackupRecord.self)
             if backup == before { (backup, isBackupKnown) = (stored?.last, true) }

@@ -56,6 +56,7 @@ actor ClusterSurveyor {
         part.figures.lossFailure = losses.ledger.failure
         part.backup = await notes.backup
         part.backupRun = await notes.backupRun
+        part.follower = await notes.follower
         return part
     }
 

@@ -56,6 +56,7 @@ struct OverviewGauges {
         set("roost_restoring", view.restoringSinceMs == nil ? 0 : 1)
         set("roost_mailbox_oldest_age_seconds", view.atMs.since(view.waiting.oldestAtMs ?? view.atMs).inSeconds)
         if view.backupKnown { set("roost_backup_timestamp_seconds", Double(view.backup?.atMs.seconds ?? 0)) }
+        if let lag = view.followerLag { set("roost_backup_lag_seconds", lag.inSeconds) }
         if let run = view.backupRun { set("roost_backup_failed_runs", Double(run.failures)) }
         if let backup = view.backup { set("roost_backup_age_seconds", view.atMs.since(backup.atMs).inSeconds) }
     }

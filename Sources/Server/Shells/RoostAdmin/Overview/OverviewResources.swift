@@ -3,6 +3,7 @@ import Logging
 import RoostAPI
 import RoostCore
 import RoostOverview
+import RoostTransport
 import ServiceLifecycle
 
 /// The admin resources of the overview, and the work that keeps it current.
@@ -25,6 +26,7 @@ struct OverviewResources: AdminFeature, Service {
         }
         router.post("/admin/v1/last-backup", use: noteBackup)
         router.post("/admin/v1/last-backup-run", use: noteRun)
+        router.post("/admin/v1/backup/follower", use: noteFollower)
     }
 
     func run() async throws {
@@ -57,6 +59,14 @@ struct OverviewResources: AdminFeature, Service {
         let now: WallTime = await surveyor.overview(ageMax: .seconds(0)).atMs
         let note: BackupRunNote? = try await notes.store(run.shortened, at: now)
         await surveyor.forgetLatest()
+        return Response.json(note)
+    }
+
+    private func noteFollower(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let report: FollowerReport = try await RoostAPI.RequestBody.decode(FollowerReport.self, request, context)
+        let note = FollowerNote(report.shortened, at: WallClock.now)
+        try await notes.store(note)
+        if note.target == nil { await surveyor.forgetLatest() }
         return Response.json(note)
     }
 

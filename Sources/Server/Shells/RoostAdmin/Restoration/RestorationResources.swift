@@ -35,6 +35,11 @@ struct RestorationResources: AdminFeature {
         router.post("/admin/v1/restoration/finish") { request, _ in
             Response.json(try await finish(alone: request.uri.queryParameters["alone"] == "true"))
         }
+        router.post("/admin/v1/restoration/hold") { _, _ in Response.json(try await hold()) }
+        router.post("/admin/v1/restoration/reopen") { request, _ in
+            guard try await RestoreHold.exists(in: registers) else { throw Denial.notHeld }
+            return Response.json(try await finish(alone: request.uri.queryParameters["alone"] == "true"))
+        }
     }
 
     private func facts() async throws -> ClusterFactsAnswer {
@@ -99,6 +104,13 @@ struct RestorationResources: AdminFeature {
         guard !isStillEmpty else { return }
         _ = try await adopted()
         throw Denial.hasAccounts
+    }
+
+    private func hold() async throws -> ClusterFactsAnswer {
+        let record: EpochRecord = try await control.ring()
+        guard let current = record.restoration, current.stage == .filling else { throw Denial.noRestoreBegun }
+        try await registers.update(RestoreHold.self) { $0 = RestoreHold(restoredAtMs: current.restoredAt) }
+        return ClusterFactsAnswer(record)
     }
 
     func finish(alone: Bool) async throws -> ClusterFactsAnswer {
@@ -167,6 +179,8 @@ struct RestorationResources: AdminFeature {
 extension Denial {
     package static let noRestoreBegun = Denial(.conflict, "NOT_RESTORING", "no restore is under way: run roost restore")
 
+    fileprivate static let notHeld = Denial(
+        .conflict, "NOT_RESTORING", "no restore with --closed has ended here: if one was interrupted, run it again")
     fileprivate static let nodesWait = Denial(
         .missing, "NO_RING", "the nodes form no cluster yet: add --expect with their number, such as --expect 3")
     fileprivate static let hasAccounts = Denial(
@@ -178,7 +192,8 @@ extension Denial {
         "a restore needs cluster version \(EpochRecord.restorationVersion): see roost upgrade status")
     fileprivate static let otherBackup = Denial(
         .conflict, "OTHER_RESTORE",
-        "this cluster has a part of another backup: restore that one again, or begin with empty data directories")
+        "this cluster has a part of another backup or time: restore that one again, or begin with empty data directories"
+    )
 
     fileprivate static func restored(fromSameBackup: Bool) -> Denial {
         guard fromSameBackup else { return hasAccounts }

@@ -8,6 +8,7 @@ enum MetricHelp {
         "roost_audit_entries_dropped_total": "Requests of operators that are only in this node's log.",
         "roost_backup_age_seconds": "The time since the last backup that succeeded.",
         "roost_backup_failed_runs": "The runs of roost backup that have failed since the last one that saved.",
+        "roost_backup_lag_seconds": "The age of the oldest change that roost backup --follow may not have saved.",
         "roost_backup_timestamp_seconds": "When the last backup succeeded; 0 if none has.",
         "roost_cached_accounts": "Accounts in this node's memory.",
         "roost_certificate_days_left": "Days until the certificate of a port expires.",

@@ -70,6 +70,7 @@ struct NodeRoutes {
         administration.add([
             NodeMetrics(control: control, registry: registry), https.resources,
             AccountRelay(mailboxes: mailboxes, control: control), FileBackupResources(control: control, media: media),
+            ChangeRelay(control: control, losses: losses),
         ])
         (admin, services) = (administration.router, administration.services + [meter])
     }

@@ -28,6 +28,9 @@ struct ShardRegisters: RegisterService {
 
     func perform(_ request: RegisterRequest) async -> RegisterAnswer {
         guard isGated else { return await forward(request) }
+        if case .change = request, control.health.gate.isClosed, await RestoreHold.allowsChanges(in: self) {
+            return await forward(request)
+        }
         return await control.health.gate.pass(request) { await forward(request) }
     }
 

@@ -370,6 +370,8 @@ final class ShardShell: @unchecked Sendable {
 
     func fullestMailboxes(in slot: Slot) -> [MailboxSize] { machine.fullestMailboxes(in: slot) }
 
+    func changes(from start: Int?, room: Int) -> ChangeJournal.Page { machine.readChanges(from: start, room: room) }
+
     /// Whether the node can reach enough other nodes to serve its clients.
     var reachesMajority: Bool { machine.reachesMajority }
 

@@ -1,0 +1,148 @@
+import RoostCore
+import RoostNode
+
+/// A cluster whose changes can be followed.
+public protocol FollowedCluster: BackupCluster {
+    /// What has changed since the round that gave this cursor. An empty cursor begins now.
+    func changes(after cursor: [UInt8]) async throws -> ChangeRound
+}
+
+/// Saves a cluster's changes, one step after the other. Any step may fail, and the next one misses nothing.
+public struct Follower {
+    /// What a step has done.
+    public enum Step: Sendable {
+        /// Nothing had changed.
+        case idle
+        /// It has saved changes.
+        case saved
+        /// The nodes no longer know all changes, so it compares the cluster with the newest backup.
+        case catchingUp
+        /// Nothing: it needs a newer backup to build on. Make one, and call ``Follower/hasBackedUp()``.
+        case needsBackup
+    }
+
+    /// How often the head is written while nothing changes.
+    private static let headPause: Duration = .seconds(60)
+
+    /// The share of the time in which it works while it catches up, from 1 to 100.
+    public var pacePercent: Int = 100
+    /// The target has all changes from before this time; `nil` until the target was read.
+    public private(set) var savedAt: WallTime?
+
+    private let backups: any BackupTarget
+    private let target: any BackupTarget
+    private let keys: Keyring?
+    private let cluster: any FollowedCluster
+    private let accounts: any BackupAccounts
+    /// The end of the series; `nil` if it must be read from the target.
+    private var head: ChangePiece?
+    private var headDue: ContinuousClock.Instant = .now
+    private var catchUp: CatchUp?
+    /// The loss for which it has asked for a backup, and that for which it has got one.
+    private var losses: (asked: WallTime, answered: WallTime) = (0, 0)
+
+    /// Prepares to follow. `changes` is the part ``TargetPart/changes`` of the same place as `backups`.
+    public init(
+        backups: any BackupTarget, changes: any BackupTarget, keys: Keyring?, cluster: any FollowedCluster,
+        accounts: any BackupAccounts
+    ) {
+        (self.backups, target, self.keys, self.cluster, self.accounts) = (backups, changes, keys, cluster, accounts)
+    }
+
+    /// Says that the newest backup is from after the last step, whatever the clocks say.
+    public mutating func hasBackedUp() { losses.answered = losses.asked }
+
+    /// Reads the cluster once, and saves what is new.
+    public mutating func step(now: () -> WallTime) async throws -> Step {
+        if head == nil { try await resume() }
+        guard var piece = head else { return try await beginSeries(now: now) }
+        var rest: CatchUp? = catchUp
+        let found: [UInt8] = try await rest?.next(from: accounts, pacePercent: pacePercent) ?? []
+        let askedAt: WallTime = now()
+        let round: ChangeRound = try await cluster.changes(after: piece.round.cursor)
+        guard round.isComplete, round.cluster == piece.round.cluster, round.lossAt <= piece.round.lossAt else {
+            return try await beginSeries(now: now)
+        }
+        if rest?.isDone == true { rest = nil }
+        (piece.round, piece.readAt, piece.savedAt) = (round, now(), rest == nil ? askedAt : 0)
+        piece.round.changes += found
+        let hasNews: Bool = !piece.round.changes.isEmpty
+        if hasNews || catchUp != nil || .now >= headDue { try await append(piece) } else { head = piece }
+        catchUp = rest
+        guard rest == nil else { return .catchingUp }
+        savedAt = askedAt
+        return hasNews ? .saved : .idle
+    }
+
+    /// Goes on with the newest series, if it has caught up and lacks no piece.
+    private mutating func resume() async throws {
+        catchUp = nil
+        // A lock would create the folder of a disk that is not mounted.
+        if savedAt != nil { _ = try await BackupArchive(backups, keys: keys).chosenNumber(nil) }
+        try await target.unlock()
+        try await target.lock()
+        let archive = try await BackupArchive(backups, keys: keys)
+        let saved = try await ChangeArchive(target, keys: keys)
+        guard let index = try await newest(in: archive), let series = saved.series.first else { return }
+        let replay = try await ChangeReplay(saved, after: index, in: archive, extent: .end)
+        savedAt = replay.savedAt ?? index.time
+        guard replay.fault == nil, replay.laterBase == nil, index.key == keys?.active,
+            case (let last, .success(var piece)) = try await saved.end(of: series), piece.savedAt != 0,
+            piece.key == index.key, piece.round.cluster == index.facts.cluster
+        else { return }
+        // If the head is behind, the next piece repeats the changes of the last one.
+        piece.position.piece = last
+        (head, headDue) = (piece, .now)
+    }
+
+    private mutating func beginSeries(now: () -> WallTime) async throws -> Step {
+        let facts: ClusterFacts = try await cluster.facts()
+        guard !facts.isNewer else { throw BackupError.newerCluster }
+        let round: ChangeRound = try await cluster.changes(after: [])
+        head = nil
+        let archive = try await BackupArchive(backups, keys: keys)
+        if savedAt != nil { _ = try archive.chosenNumber(nil) }
+        // After a loss, ballots begin again. They would lose against those of an earlier backup.
+        guard let index = try await newest(in: archive), index.facts.cluster == round.cluster,
+            index.key == keys?.active,
+            round.lossAt <= max(index.time, losses.answered)
+        else {
+            losses.asked = round.lossAt
+            return .needsBackup
+        }
+        let listed: Int = try await ChangeArchive(target, keys: keys).series.first ?? 0
+        let noted: Int = try await archive.lastChange(before: index.number).series
+        let position = ChangePosition(series: max(listed, noted) + 1)
+        try await writeHead(
+            ChangePiece(position: position, base: index.number, key: index.key, readAt: now(), round: round))
+        (catchUp, savedAt) = (CatchUp(with: index, in: archive), max(savedAt ?? 0, index.time))
+        return .catchingUp
+    }
+
+    private func newest(in archive: BackupArchive) async throws -> BackupIndex? {
+        guard let number = archive.numbers.first else { return nil }
+        return try await archive.indexIfUsable(number)
+    }
+
+    private mutating func append(_ next: ChangePiece) async throws {
+        // After a failure, only the target knows what it has.
+        head = nil
+        var piece: ChangePiece = next
+        let name = ChangeName(series: piece.position.series)
+        guard try await target.length(of: "\(name)") != nil else {
+            throw BackupError.target("\(target)", reason: "\(name) is gone. Check that the disk is mounted")
+        }
+        if !piece.round.changes.isEmpty {
+            piece.position.piece += 1
+            try await target.write("\(ChangeName(series: name.series, piece: piece.position.piece))", piece.encode())
+        }
+        try await writeHead(piece)
+    }
+
+    private mutating func writeHead(_ last: ChangePiece) async throws {
+        var piece: ChangePiece = last
+        piece.round.changes = []
+        try await target.write("\(ChangeName(series: piece.position.series))", piece.encode())
+        (head, headDue) = (piece, .now + Self.headPause)
+    }
+}

@@ -1,0 +1,101 @@
+import RoostAdmin
+import RoostBackup
+import RoostConnection
+import RoostCore
+import RoostNode
+import RoostOverview
+import RoostTransport
+
+/// Runs the steps of `roost backup --follow`, and tells the cluster's status how far it is.
+struct FollowLoop {
+    static let reportPath: String = "/admin/v1/backup/follower"
+    private static let idlePause: Duration = .seconds(2)
+    /// Longer, so that a busy cluster makes fewer files.
+    private static let busyPause: Duration = .seconds(4)
+
+    private var follower: Follower
+    private let admin: AdminClient
+    private let target: String
+    /// Until then, a failure is a wrong option rather than an outage.
+    private var hasWorked: Bool = false
+    private var lastLine: String?
+
+    init(_ opened: TargetOptions.Opened, _ admin: AdminClient, target: String, pacePercent: Int) {
+        (self.admin, self.target) = (admin, target)
+        follower = Follower(
+            backups: opened.target, changes: opened.changes, keys: opened.keys,
+            cluster: ClusterRestoration(admin: admin),
+            accounts: ClusterAccounts(admin: admin))
+        follower.pacePercent = pacePercent
+    }
+
+    /// Ends only with an error.
+    mutating func run(backUp: () async throws -> Void) async throws {
+        while true {
+            switch try await step() {
+            case .idle?, nil: try await Task.sleep(for: Self.idlePause)
+            case .saved?: try await Task.sleep(for: Self.busyPause)
+            case .catchingUp?: break
+            case .needsBackup?:
+                do {
+                    try await backUp()
+                    follower.hasBackedUp()
+                } catch BackupError.busy {
+                    try await Task.sleep(for: Self.busyPause)
+                }
+            }
+        }
+    }
+
+    /// Returns `nil` after a failure that may pass.
+    private mutating func step() async throws -> Follower.Step? {
+        let step: Follower.Step
+        do {
+            step = try await follower.step { WallClock.now }
+        } catch {
+            guard hasWorked, !Self.isFinal(error) else { throw error }
+            await report("Warning: changes are not saved. Trying again. \(error)", failure: "\(error)")
+            return nil
+        }
+        switch step {
+        case .needsBackup:
+            show("The changes need a new backup to build on.")
+            return step
+        case .catchingUp: await report("Looking for what has changed since the last backup.")
+        case .idle, .saved: await report("Following: changes of accounts, keys and groups are saved to \(target).")
+        }
+        hasWorked = true
+        return step
+    }
+
+    /// Only a new process has another token or release.
+    private static func isFinal(_ error: any Error) -> Bool {
+        if case ClientError.refused(_, let status, _, _) = error { return status == 401 || status == 403 }
+        return error as? BackupError == .newerCluster
+    }
+
+    private mutating func report(_ line: String, failure: String? = nil) async {
+        let lagMs = UInt32(clamping: WallClock.now.since(follower.savedAt ?? 0).nanoseconds / 1_000_000)
+        do {
+            try await admin.post(
+                Self.reportPath, json: FollowerReport(target: target, lagMs: lagMs, failure: failure).shortened)
+            show(line)
+        } catch {
+            show("\(line) The cluster's status does not show this.")
+        }
+    }
+
+    private mutating func show(_ line: String) {
+        if exchange(&lastLine, with: line) != line { Output.warning(line) }
+    }
+}
+
+extension ClusterRestoration: FollowedCluster {
+    func changes(after cursor: [UInt8]) async throws -> ChangeRound {
+        do {
+            return try ChangeRound(decoding: await admin.post("/admin/v1/backup/changes", bytes: cursor))
+        } catch ClientError.refused(_, _, code: "NOT_FOUND", _) {
+            throw Refused("The node's release does not know --follow. Upgrade the nodes first.")
+        }
+    }
+}

@@ -1,0 +1,78 @@
+import RoostConsensus
+import RoostCore
+import RoostMessages
+import RoostRegisters
+
+/// Values of registers that may be newer than a backup. The highest ballot wins, so they may come in any order, and
+/// more than once.
+public struct RegisterChanges: Sendable {
+    private var accounts: [Address: [Address: RegisterState]] = [:]
+
+    /// Makes an empty set.
+    public init() {}
+
+    /// The users, groups and other records that have changed.
+    public var names: [String] { accounts.keys.map(\.text) }
+
+    /// Whether `roost backup --follow` saves this value.
+    static func follows(_ state: RegisterState, at key: Address) -> Bool {
+        guard state.accepted != .zero else { return false }
+        guard let rules = key.storedKind?.rules else { return true }
+        if case .leaveOut = rules.restore { return false }
+        return rules.backup == .save || state.value.isEmpty
+    }
+
+    package mutating func add(_ state: RegisterState, at key: Address) {
+        let merged: RegisterState = accounts[key.whole]?[key]?.merged(with: state) ?? state
+        accounts[key.whole, default: [:]][key] = merged
+    }
+
+    /// Adds encoded changes. Several encodings may stand in a row.
+    public mutating func add(encoded bytes: [UInt8]) throws(ByteReaderError) {
+        var reader = ByteReader(bytes)
+        while reader.left > 0 {
+            let key: Address = try reader.readAddress()
+            add(try RegisterState(decoding: try reader.readBytes(limit: bytes.count)), at: key)
+        }
+    }
+
+    /// Adds the registers of an encoded ``SavedAccount``.
+    public mutating func add(account bytes: [UInt8]) throws(ByteReaderError) {
+        for case (.register(let key, let state), _) in try SavedAccount(decoding: bytes).records
+        where Self.follows(state, at: key) {
+            add(state, at: key)
+        }
+    }
+
+    /// An empty set has no bytes.
+    public func encode() -> [UInt8] {
+        var writer = ByteWriter()
+        for (key, state) in accounts.values.joined().sorted(by: { $0.key < $1.key }) {
+            writer.write(key)
+            writer.writeBytes(state.encode())
+        }
+        return writer.bytes
+    }
+
+    /// Takes out the changes of an account, and returns the account with them; `nil` if it has none.
+    /// `bytes` is the encoded ``SavedAccount``, or `nil` if it is newer than the backup.
+    public mutating func apply(to bytes: [UInt8]?, of name: String) throws(ByteReaderError) -> [UInt8]? {
+        guard let whole = Address(name), let changed = accounts.removeValue(forKey: whole) else { return nil }
+        let old: SavedAccount = if let bytes { try SavedAccount(decoding: bytes) } else { SavedAccount(whole) }
+        let records: [ReplicaRecord] = changed.sorted { $0.key < $1.key }.map { .register(key: $0.key, $0.value) }
+        guard Self.releases(old, changed) else { return try SavedAccount.adding(records, to: bytes, of: whole) }
+        // The mailbox and the registers that are not followed belong to the former holder.
+        let kept: [ReplicaRecord] = old.records.map(\.record).filter {
+            if case .register(let key, let state) = $0 { Self.follows(state, at: key) } else { false }
+        }
+        return try SavedAccount.adding(kept + records, to: nil, of: whole)
+    }
+
+    /// Whether the name was released after the account was saved.
+    private static func releases(_ account: SavedAccount, _ changed: [Address: RegisterState]) -> Bool {
+        guard let (key, mark) = changed.first(where: { $0.key.storedKind == .released }) else { return false }
+        var saved = RegisterState()
+        for case (.register(key, let state), _) in account.records { saved = saved.merged(with: state) }
+        return saved.merged(with: mark).value != saved.value
+    }
+}

@@ -1,0 +1,34 @@
+import RoostCore
+
+/// The body of `POST /admin/v1/backup/follower`: how far `roost backup --follow` is.
+package struct FollowerReport: Codable, Sendable {
+    /// `nil` says that nobody follows any more.
+    package let target: String?
+    /// A span, because the follower's clock may differ from the node's.
+    package let lagMs: UInt32?
+    package let failure: String?
+
+    package init(target: String? = nil, lagMs: UInt32? = nil, failure: String? = nil) {
+        (self.target, self.lagMs, self.failure) = (target, lagMs, failure)
+    }
+}
+
+/// The latest report of `roost backup --follow`. Fields are only added, as optionals.
+package struct FollowerNote: Codable, Equatable, Sendable {
+    package let atMs: WallTime
+    /// `nil` if nobody follows any more.
+    package let target: String?
+    /// The target has all changes from before this time.
+    package let savedAtMs: WallTime
+    package let failure: String?
+
+    package init(_ report: FollowerReport, at time: WallTime) {
+        (atMs, target, failure) = (time, report.target, report.failure)
+        savedAtMs = time - .milliseconds(UInt64(report.lagMs ?? 0))
+    }
+}
+
+extension Overview {
+    /// The age of the oldest change that the follower may not have saved; `nil` if nobody follows.
+    package var followerLag: TimeSpan? { follower.map { atMs.since($0.savedAtMs) } }
+}

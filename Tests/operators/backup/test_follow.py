@@ -1,0 +1,232 @@
+"""`roost backup --follow` saves the changes between backups, and a restore replays them."""
+
+import datetime
+import json
+import re
+import shutil
+import subprocess
+import time
+
+import pytest
+
+from harness import build, nodes, people
+from harness.http_client import request
+from harness.memory_s3 import MemoryS3
+from harness.operating import admin_request, finish
+from harness.waiting import wait_for
+from operators.restored.service import Service
+from released.samples.terminal import Terminal
+
+# Every later release must restore this target. Never write it again.
+SAMPLE = build.ROOT / "Tests/released/changes-1"
+PASSWORD = "correct horse"
+
+
+class Site(Service):
+    def __init__(self, roost, port):
+        super().__init__(roost, roost, port)
+        self.backups = self.folder / "backups"
+        self.target = [self.backups]
+        self.follower = None
+        self.callback(self.stop_following)
+
+    @property
+    def node(self):
+        return self.nodes[0]
+
+    def begin(self, size):
+        self.start(size)
+        self.operate("init", "--expect", size, "--slots", 8)
+        self.wait_until_ready()
+
+    def ask(self, *words, code=0):
+        return finish(self.roost, *words, "--data", self.node.folder / "data", code=code)
+
+    def follow(self):
+        words = [self.roost, "backup", *self.target, "--follow", "--pace", 100, "--data", self.node.folder / "data"]
+        self.follower = subprocess.Popen(list(map(str, words)))
+        self.wait_until_saved()
+
+    def stop_following(self):
+        if self.follower:
+            self.follower.kill()
+            self.follower.wait()
+
+    def overview(self):
+        return json.loads(admin_request(self.nodes[-1], "/admin/v1/overview"))
+
+    def wait_until_saved(self):
+        def is_saved():
+            assert self.follower.poll() is None
+            return self.overview().get("follower", {}).get("savedAtMs", 0) > now
+
+        now = time.time() * 1000
+        wait_for("the changes are saved", is_saved, 0.2)
+
+    def restore(self, *options):
+        """Destroys all disks first."""
+        self.stop_following()
+        self.start(1)
+        said = self.ask("restore", *self.target, "--expect", 1, "--json", *options)
+        return json.loads(said.stdout.splitlines()[-1])["result"]
+
+    def users(self):
+        listed = json.loads(admin_request(self.node, "/admin/v1/users"))["users"]
+        return {each["user"]: each["state"] for each in listed}
+
+    def status(self, token):
+        return request("GET", self.node.url + "/v1/me", token=token).status
+
+    def recovery(self, *words, device="alice", **options):
+        login = ["--user", "alice", "--password", PASSWORD, "--node", self.node.url]
+        return finish(*self.command("recovery", *words, *login, device=device), **options)
+
+    def new_code(self, *options):
+        return re.search(r"\w{4}([- ]\w{4}){5,}", self.recovery("new", *options).stdout)[0]
+
+    def series(self):
+        return len(list(self.backups.glob("*.head")))
+
+
+@pytest.fixture
+def site(roost, port):
+    with Site(roost, port) as site:
+        yield site
+
+
+def test_what_was_ended_stays_ended_when_all_disks_are_lost(site):
+    site.begin(3)
+    finish(site.roost, "key", "new", site.folder / "key")
+    site.target += ["--key", site.folder / "key"]
+    tokens = {name: nodes.register(site.node, name) for name in ["disabled", "deleted", "released", "stays"]}
+    login = {"user": "stays", "password": PASSWORD}
+    stolen = request("POST", site.node.url + "/v1/sessions", login).ok().json()["token"]
+    sender = people.PlainClient("sender", site.node)
+    with sender.socket:
+        for name in tokens:
+            sender.write({"send": {"to": name, "stream": "1", "n": "1", "body": "cGF5c2xpcA=="}})
+            sender.read_until(b'"sent"')
+    old_code = site.new_code("--register")
+    site.follow()
+    assert "changes.lock" in site.ask("backup", *site.target, "--follow", code=75).stderr
+
+    for words in ["disable", "disabled"], ["delete", "deleted", "--yes"], ["delete", "released", "--yes"]:
+        site.ask("user", *words)
+    site.ask("user", "release", "released", "--yes")
+    successor = nodes.register(site.node, "released")
+    site.stop_following()
+    site.nodes[1].kill()
+    request("DELETE", site.node.url + "/v1/sessions", token=stolen).ok()
+    new_code = site.new_code()
+    alice = Terminal(site, "alice")
+    bobby = Terminal(site, "bobby", "--register", "--password", PASSWORD, "--node", site.node.url)
+    bobby.see("connected to")
+    alice.enter("/group hens bobby stays")
+    [hens] = [each["group"] for each in site.get(tokens["stays"], "/v1/groups")["groups"]]
+    alice.to(hens, "/remove stays")
+    alice.leave()
+    bobby.leave()
+    site.ask("sign-up", "closed")
+    site.follow()
+    assert site.series() == 1
+    assert "Changes are saved to" in site.ask("status").stdout
+    assert "\nroost_backup_lag_seconds " in admin_request(site.node, "/metrics")
+    assert not any(b"disabled" in file.read_bytes() for file in site.backups.iterdir())
+
+    assert site.restore("--closed")["groups"] == 1
+    assert site.status(successor) == 503
+    assert "disabled" in site.ask("audit").stdout
+    site.ask("user", "delete", "sender", "--yes")
+    site.ask("reopen")
+    site.wait_until_ready()
+    assert {name for name, state in site.users().items() if state != "active"} == {"disabled", "deleted", "sender"}
+    tokens |= {"stolen": stolen, "successor": successor}
+    assert {name for name, token in tokens.items() if site.status(token) == 200} == {"stays", "successor"}
+    waiting = [json.loads(site.ask("queue", "show", name, "--json").stdout) for name in ["stays", "released"]]
+    assert [each["messages"] for each in waiting] == [1, 0]
+    assert site.get(tokens["stays"], "/v1/groups")["groups"] == []
+    assert request("POST", site.node.url + "/v1/users", {"name": "late", "password": PASSWORD}).status == 403
+    assert "not the recovery code" in site.recovery("use", device="thief", input=old_code + "\n", code=1).stderr
+    alice, bobby = Terminal(site, "alice"), Terminal(site, "bobby")
+    alice.write(hens, "We are back.")
+    bobby.has(hens, "We are back.")
+    alice.leave()
+    site.recovery("save")
+    site.recovery("use", device="next", input=new_code + "\n")
+
+
+def test_a_bucket_that_is_away_and_a_restart_of_the_only_node_lose_no_change(site):
+    site.begin(1)
+    with MemoryS3(site.folder) as bucket:
+        site.target = [*bucket.target, "--wait", 0]
+        site.follow()
+        bucket.before = lambda asked: 403
+        nodes.register(site.node, "alice")
+        wait_for("the warning", lambda: "backupLags" in [each["kind"] for each in site.overview()["problems"]], 0.2)
+        site.node.kill()
+        site.node.start()
+        site.wait_until_ready()
+        nodes.register(site.node, "bobby")
+        bucket.before = lambda asked: None
+        site.wait_until_saved()
+        assert "backupLags" not in [each["kind"] for each in site.overview()["problems"]]
+        site.stop_following()
+        site.ask("backup", "unfollow")
+        wait_for("the status forgets it", lambda: "follower" not in site.overview())
+        assert site.restore()["number"] == 1
+    assert site.users().keys() == {"alice", "bobby"}
+
+
+def test_a_nightly_run_deletes_old_pieces_and_a_restore_stops_at_a_time(site):
+    site.begin(1)
+    site.follow()
+    old = set(site.backups.glob("*.piece"))
+    site.ask("backup", *site.target, "--pace", 100, "--keep", 1)
+    assert old and old.isdisjoint(site.backups.iterdir())
+    nodes.register(site.node, "alice")
+    site.wait_until_saved()
+    before = datetime.datetime.now(datetime.timezone(datetime.timedelta(hours=2))).isoformat()
+    site.ask("user", "delete", "alice", "--yes")
+    site.stop_following()
+    site.follow()
+
+    assert site.restore("--closed")["users"] == 0
+    assert "another backup or time" in site.ask("restore", *site.target, "--until", before, code=1).stderr
+    assert "after --until" in site.ask("restore", *site.target, "--until", "2020-01-01T00:00:00Z", code=1).stderr
+    site.ask("restore", *site.target, "--until", "14:05", code=64)
+    site.restore("--until", before)
+    assert site.users() == {"alice": "active"}
+    site.wait_until_ready()
+    assert "--closed" in site.ask("reopen", code=1).stderr
+    site.follow()
+    assert site.restore()["number"] == 3
+    assert site.users() == {"alice": "active"}
+
+
+def test_the_sample_is_restored_with_its_changes_or_without(site):
+    site.target = [SAMPLE]
+    site.restore()
+    assert site.users() == {"alice": "disabled", "bobby": "active"}
+    assert "changesUntil" not in site.restore("--without-changes")
+    assert site.users() == {"alice": "active"}
+
+
+@pytest.mark.parametrize(("ending", "harm", "users"), [
+    ("2.piece", "delete", {"alice": "active"}),
+    ("2.piece", "exchange", {"alice": "active"}),
+    ("3.piece", "delete", {"alice": "disabled"}),
+    ("3.piece", "cut", {"alice": "disabled"}),
+    (".head", "delete", {"alice": "disabled", "bobby": "active"}),
+])
+def test_an_unusable_file_is_named_and_ends_the_replay(site, ending, harm, users):
+    shutil.copytree(SAMPLE, site.backups)
+    [file], [first] = site.backups.glob(f"*{ending}"), site.backups.glob("*1.piece")
+    if harm == "delete":
+        file.unlink()
+        assert file.name in finish(site.roost, "backup", "list", site.backups, code=2).stderr
+    else:
+        file.write_bytes(file.read_bytes()[:-1] if harm == "cut" else first.read_bytes())
+    for command in ["backup", "verify"], ["restore"]:
+        assert file.name in finish(site.roost, *command, site.backups, code=2).stderr
+    assert file.name in site.restore("--partial")["warnings"][0]
+    assert site.users() == users
