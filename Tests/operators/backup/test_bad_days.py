@@ -360,6 +360,23 @@ def test_a_backup_that_lacks_a_file_says_so_and_the_whole_one_stays(operator, da
     assert "Backup 2 lacks 1 file" in finish(operator.program, "backup", "verify", operator.target).stdout
 
 
+def test_a_restore_does_not_list_a_lost_file_that_it_has_whole(operator):
+    token = nodes.register(operator.node, "alice")
+    file = operator.upload(token, 1000)
+    operator.save()
+    restore = ["restore", operator.target, "--expect", 1]
+    operator.begin_empty()
+    operator.run(*restore, "--closed")
+    lost = {"accounts": [], "files": [file, "unsaved"], "hasUnknown": False}
+    admin_request(operator.node, "/admin/v1/restore/losses", lost)
+    operator.run("reopen")
+    assert operator.save()["hadOpenLoss"]
+    operator.begin_empty()
+    assert operator.result(*restore)["lacks"]["files"] == ["unsaved"]
+    operator.node.wait_until_ready()
+    assert operator.download(file, token) == file
+
+
 def test_a_bucket_that_limits_downloads_gets_its_backup(operator, tmp_path):
     operator.upload(nodes.register(operator.node, "alice"), 100_000)
     with MemoryS3(tmp_path) as bucket:

@@ -99,7 +99,7 @@ def test_what_was_ended_stays_ended_when_all_disks_are_lost(site):
     finish(site.roost, "key", "new", site.folder / "key")
     site.target += ["--key", site.folder / "key"]
     tokens = {name: nodes.register(site.node, name) for name in ["disabled", "deleted", "released", "stays"]}
-    login = {"user": "stays", "password": PASSWORD}
+    login = {"name": "stays", "password": PASSWORD}
     stolen = request("POST", site.node.url + "/v1/sessions", login).ok().json()["token"]
     sender = people.PlainClient("sender", site.node)
     with sender.socket:

@@ -59,7 +59,8 @@ struct ChangeRelay: AdminFeature {
         }
         let rewoundAt: WallTime = ring.restoration.flatMap { $0.isRewind ? $0.restoredAt : nil } ?? 0
         return ChangeRound(
-            cluster: ring.clusterID, lossAt: max(rewoundAt, losses.registersLostAt), isComplete: verdict == .complete,
+            cluster: ring.clusterID, lossAt: max(rewoundAt, await losses.registersLostAt),
+            isComplete: verdict == .complete,
             cursor: Array(try JSONEncoder().encode(cursor)), changes: changes.encode())
     }
 
