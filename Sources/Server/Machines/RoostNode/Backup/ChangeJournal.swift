@@ -67,6 +67,6 @@ public struct ChangeJournal: Sendable {
 extension ShardMachine {
     /// Reads the shard's journal, up to about `room` bytes.
     public mutating func readChanges(from position: Int?, room: Int) -> ChangeJournal.Page {
-        replica.journal.read(from: position, room: room)
+        replica.readChanges(from: position, room: room)
     }
 }

@@ -7,6 +7,10 @@ import RoostServerCore
 
 /// An owner's side of a backup and of a restore.
 extension ReplicaMachine {
+    mutating func readChanges(from position: Int?, room: Int) -> ChangeJournal.Page {
+        journal.read(from: position, room: room)
+    }
+
     mutating func restore(
         _ data: RestoredData, _ request: ReplicaRequest, token: GatewayToken, from gateway: NodeID,
         into actions: inout [ShardAction]

@@ -9,7 +9,9 @@ struct FollowingTests {
     private func id(_ number: UInt64) -> NodeID { NodeID(high: 1, low: number) }
 
     private func member(_ number: UInt64) -> Member {
-        Member(id: id(number), name: "n\(number)", zone: "a", address: "n\(number).example:7401", weight: 1)
+        Member(
+            id: id(number), name: "n\(number)", zone: "a", address: "n\(number).example:7401",
+            clientAddress: "n\(number).example:7400", weight: 1)
     }
 
     private func ring(_ size: UInt64) throws -> EpochRecord {
@@ -17,7 +19,7 @@ struct FollowingTests {
     }
 
     /// A round has a letter for each node: its journal is `w`hole or `b`roken, or it is `s`ilent.
-    private func verdicts(_ rounds: [(String, EpochRecord)]) -> [ChangeCursor.Verdict] {
+    private func verdicts(_ rounds: [(Substring, EpochRecord)]) -> [ChangeCursor.Verdict] {
         var cursor = ChangeCursor()
         return rounds.map { letters, ring in
             var readings: [NodeID: ChangeCursor.Reading] = [:]
@@ -36,7 +38,7 @@ struct FollowingTests {
     func `a round is complete unless a majority may have decided unseen`(story: String, last: ChangeCursor.Verdict)
         throws
     {
-        let rounds = try story.split(separator: " ").map { (String($0), try ring(UInt64($0.count))) }
+        let rounds = try story.split(separator: " ").map { ($0, try ring(UInt64($0.count))) }
         #expect(verdicts(rounds).first == .gap)
         #expect(verdicts(rounds).last == last)
     }
