@@ -71,8 +71,7 @@ public struct RegisterChanges: Sendable {
     /// Whether the name was released after the account was saved.
     private static func releases(_ account: SavedAccount, _ changed: [Address: RegisterState]) -> Bool {
         guard let (key, mark) = changed.first(where: { $0.key.storedKind == .released }) else { return false }
-        var saved = RegisterState()
-        for case (.register(key, let state), _) in account.records { saved = saved.merged(with: state) }
+        let saved: RegisterState = account.register(key)
         return saved.merged(with: mark).value != saved.value
     }
 }

@@ -1,6 +1,7 @@
 import RoostConsensus
 import RoostCore
 import RoostMessages
+import RoostRegisters
 import RoostServerCore
 
 /// An account in a backup: log records that refer to no other record. They may come from several owners, and a replay
@@ -101,10 +102,17 @@ public struct SavedAccount: Sendable {
 
     func message(_ name: MessageKey) -> Record? { messages[name].map { records[$0] } }
 
-    /// What a decoded account contains. A deleted user does not count.
-    public var counts: (users: Int, groups: Int, messages: Int) {
+    /// The latest of a register's saved states.
+    func register(_ key: Address) -> RegisterState {
         var state = RegisterState()
-        for case .register(whole, let copy) in records.lazy.map(\.record) { state = state.merged(with: copy) }
+        for case .register(key, let copy) in records.lazy.map(\.record) { state = state.merged(with: copy) }
+        return state
+    }
+
+    /// What a decoded account contains. A user who is deleted, or has left the region, does not count.
+    public var counts: (users: Int, groups: Int, messages: Int) {
+        let state: RegisterState = register(whole)
+        if whole.kind == .user, HomeMark(stored: register(whole.part(.home)).value)?.stage == .gone { return (0, 0, 0) }
         let isUser: Bool = whole.kind == .user && Account(stored: state.value)?.state.isDeleted == false
         return (isUser ? 1 : 0, whole.isGroup && !state.value.isEmpty ? 1 : 0, messages.count)
     }

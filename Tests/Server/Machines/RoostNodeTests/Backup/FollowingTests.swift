@@ -38,7 +38,9 @@ struct FollowingTests {
     func `a round is complete unless a majority may have decided unseen`(story: String, last: ChangeCursor.Verdict)
         throws
     {
-        let rounds = try story.split(separator: " ").map { ($0, try ring(UInt64($0.count))) }
+        let rounds: [(Substring, EpochRecord)] = try story.split(separator: " ").map {
+            ($0, try ring(UInt64($0.count)))
+        }
         #expect(verdicts(rounds).first == .gap)
         #expect(verdicts(rounds).last == last)
     }
