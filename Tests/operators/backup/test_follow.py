@@ -203,6 +203,28 @@ def test_a_nightly_run_deletes_old_pieces_and_a_restore_stops_at_a_time(site):
     assert site.users() == {"alice": "active"}
 
 
+@pytest.mark.parametrize("harm", ["deleted changes", "old head"])
+def test_a_new_piece_never_takes_a_position_that_a_backup_has_noted(site, harm):
+    site.begin(1)
+    site.follow()
+    [head] = site.backups.glob("*.head")
+    old = head.read_bytes()
+    nodes.register(site.node, "alice")
+    site.wait_until_saved()
+    site.stop_following()
+    site.ask("backup", *site.target, "--pace", 100, "--keep", 1)
+    if harm == "old head":
+        head.write_bytes(old)
+    else:
+        head.unlink()
+        site.ask("backup", *site.target, "--pace", 100, "--keep", 2)
+    nodes.register(site.node, "bobby")
+    site.follow()
+    site.ask("backup", "prune", *site.target)
+    site.restore()
+    assert site.users().keys() == {"alice", "bobby"}
+
+
 def test_the_sample_is_restored_with_its_changes_or_without(site):
     site.target = [SAMPLE]
     site.restore()

@@ -92,6 +92,8 @@ public struct Follower {
         else { return }
         // If the head is behind, the next piece repeats the changes of the last one.
         piece.position.piece = last
+        // That last one may be pruned by now, and its number must not be used again.
+        guard try await archive.highestChange() <= piece.position else { return }
         (head, headDue) = (piece, .now)
     }
 
@@ -111,7 +113,7 @@ public struct Follower {
             return .needsBackup
         }
         let listed: Int = try await ChangeArchive(target, keys: keys).series.first ?? 0
-        let noted: Int = try await archive.lastChange(before: index.number).series
+        let noted: Int = try await archive.highestChange().series
         let position = ChangePosition(series: max(listed, noted) + 1)
         try await writeHead(
             ChangePiece(position: position, base: index.number, key: index.key, readAt: now(), round: round))

@@ -49,6 +49,15 @@ public struct BackupArchive: Sendable {
         return ChangePosition()
     }
 
+    /// The highest position that any backup has noted. Pruning would delete a new piece up to there.
+    func highestChange() async throws -> ChangePosition {
+        var highest = ChangePosition()
+        for number in numbers {
+            if let position = try await indexIfUsable(number)?.notes?.lastChange { highest = max(highest, position) }
+        }
+        return highest
+    }
+
     func chosenNumber(_ number: Int?) throws -> Int {
         // A run removes its packs if it fails. So without a lock, packs show that an index has existed.
         let known: [Int] = hasLock || number != nil ? numbers : lengths.keys.map(\.number)
