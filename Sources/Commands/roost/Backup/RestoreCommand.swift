@@ -5,6 +5,8 @@ import RoostRing
 
 /// `roost restore`
 struct RestoreCommand: AsyncParsableCommand {
+    static let undoAdvice: String =
+        "To undo what roost backup --follow has saved, restore with --until TIME or --without-changes."
     static let configuration = CommandConfiguration(
         commandName: "restore",
         abstract: "Fill a new, empty cluster from a backup.",
@@ -20,6 +22,8 @@ struct RestoreCommand: AsyncParsableCommand {
 
             It adds the changes that `roost backup --follow` has saved, also to an older --number. All else that \
             happened after the backup is lost: accounts and devices that were removed since then come back.
+
+            \(undoAdvice)
 
             Exit codes: 0 done, 1 failed, 2 the backup is unusable, 64 wrong usage.
             """)

@@ -71,6 +71,7 @@ extension SetupCommand {
               roost restore BACKUP --expect 1 --data \(service.data)
               roost setup\(config)
             --set-aside stops the service and moves the present data to another folder. It deletes nothing.
+            \(RestoreCommand.undoAdvice)
             """)
     }
 
@@ -92,6 +93,7 @@ extension SetupCommand {
               roost restore BACKUP --expect 1 --data \(service.data)
             To do without a backup, delete \(files.restoreMark) and leave out --restore.
             """)
+        if setAside { print(RestoreCommand.undoAdvice) }
     }
 
     private func firstDraft() async throws -> SettingsDraft {
