@@ -34,8 +34,8 @@ extension SetupCommand {
         var relay: RelaySettings = settings.relay
         relay.secretFile = files.relaySecret
         if !files.exists(relay.secretFile) {
-            let digits: [String] = (0..<32).map { _ in String(format: "%02x", UInt8.random(in: .min ... .max)) }
-            try files.write(Data("\(digits.joined())\n".utf8), to: relay.secretFile)
+            let secret: [UInt8] = (0..<32).map { _ in UInt8.random(in: .min ... .max) }
+            try files.write(Data("\(hexadecimal(secret))\n".utf8), to: relay.secretFile)
         }
         if isNew {
             let isOwn: Bool = outer.isLoopback || HostNetwork.addresses.contains(outer)

@@ -41,7 +41,7 @@ public struct CertifiedKey: Sendable {
 
     /// The serial number, as OpenSSL prints it.
     public var serial: String {
-        leaf.serialNumber.map { ($0 < 16 ? "0" : "") + String($0, radix: 16, uppercase: true) }.joined()
+        hexadecimal(leaf.serialNumber).uppercased()
     }
 
     /// The start of the certificate's validity, in seconds since 1970.
