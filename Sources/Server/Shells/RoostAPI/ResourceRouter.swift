@@ -14,7 +14,7 @@ public enum ResourceRouter {
         let accounts = AccountResources(admission: admission, signOn: signOn)
         let (check, linked): (PasswordCheck, LinkedDevices) = (accounts.passwords, accounts.linked)
         let keys: KeyAccess = linked.keys
-        let avatars = AvatarKeeping(media: media)
+        let avatars = AvatarKeeping(media: media, access: access)
         var features: [any ClientFeature] = [
             SignUpResources(admission: admission),
             InvitationResources(admission: admission, isForOperators: false),

@@ -13,4 +13,13 @@ extension StoredFile {
             merge(Hold(address: hold.account, since: max(now, hold.since), until: hold.until, isDeleted: true))
         }
     }
+
+    /// Ends the holds of a name's former holders. Those of the next one stay, also if only another owner knows them.
+    public mutating func endHolds(of name: UserName, releasedAt time: WallTime, at now: WallTime) {
+        // A release in the future comes from a wrong clock, and would take the files of the new holder.
+        guard time <= now else { return }
+        for hold in holds where !hold.isDeleted && hold.account.whole == Address(name) && hold.since < time {
+            merge(Hold(address: hold.account, since: hold.since, until: hold.until, isDeleted: true))
+        }
+    }
 }

@@ -102,7 +102,7 @@ public struct AccountDirectory: Sendable {
         _ = await registers.perform(.change(address, .replace(former, with: time)))
     }
 
-    private static func time(_ digits: [UInt8]) -> WallTime? {
+    static func time(_ digits: [UInt8]) -> WallTime? {
         UInt64(String(decoding: digits, as: UTF8.self)).flatMap { WallTime(exactly: $0) }
     }
 }

@@ -9,6 +9,7 @@ import RoostTransport
 struct AvatarKeeping: Sendable {
     /// `nil` on a node without media.
     let media: (any MediaService)?
+    let access: AccountAccess
 
     /// The first hold of a picture ends after this time. The owners of the file prolong it when they see that the
     /// picture is shown. So nobody can keep many files by showing one after the other.
@@ -25,11 +26,18 @@ struct AvatarKeeping: Sendable {
                 .tooLarge, .mediaTooLarge, "a picture has at most \(StoredFile.avatarBytesMax) bytes: shrink it")
         }
         let now = WallClock.now
-        if !record.mayBeAvatar(of: owner, setBy: account, at: now) {
+        // The upload of the name's former holder does not count.
+        let released: WallTime? = try await access.handoverTime(of: account)
+        func isOwn(_ record: StoredFile) -> Bool {
+            var present: StoredFile = record
+            if let released { present.endHolds(of: account, releasedAt: released, at: now) }
+            return present.mayBeAvatar(of: owner, setBy: account, at: now)
+        }
+        if !isOwn(record) {
             // This owner may have missed the upload.
             let others = await media.ask(.find(file), goal: .quorum)
             if let known = others.record { record.merge(known) }
-            guard record.mayBeAvatar(of: owner, setBy: account, at: now) else {
+            guard isOwn(record) else {
                 guard others.end == .reached else { throw others.fileError }
                 throw Denial(.missing, .mediaGone, "you have not uploaded this picture: upload it first")
             }

@@ -2,13 +2,21 @@ import RoostCore
 import RoostMedia
 import RoostRegisters
 
-/// Finds the deleted accounts among the holders of files, during one round over a node's files.
+/// Finds the deleted accounts among the holders of files, during one round over a node's files. Their names may be
+/// free again, or have new holders.
 ///
 /// No list says which files an account has uploaded. So the owners of the files ask, once a round for each account.
 public struct DeletedHolders: Sendable {
+    private enum Fate: Equatable {
+        /// Also for a name that cannot be read.
+        case kept
+        case deleted
+        case released(at: WallTime)
+    }
+
     private static let knownMax = 1 << 20
 
-    private var isDeleted: [UserName: Bool] = [:]
+    private var fates: [UserName: Fate] = [:]
 
     /// Begins a round.
     public init() {}
@@ -18,18 +26,51 @@ public struct DeletedHolders: Sendable {
         from record: StoredFile, asking registers: any RegisterService, at now: WallTime
     ) async -> StoredFile {
         var record = record
-        for name in record.holders(at: now) where await contains(name, asking: registers) {
-            record.endHolds(of: name, at: now)
+        for name in record.holders(at: now) {
+            // The name may have got a new holder during the round.
+            if fates[name] == .deleted { fates[name] = nil }
+            switch await fate(of: name, asking: registers) {
+            case .deleted: record.endHolds(of: name, at: now)
+            case .released(let time): record.endHolds(of: name, releasedAt: time, at: now)
+            case .kept: break
+            }
         }
         return record
     }
 
-    /// Whether an account is deleted. False if it cannot be read.
+    /// Whether an account with this name was ever deleted. False if that cannot be read.
     public mutating func contains(_ name: UserName, asking registers: any RegisterService) async -> Bool {
-        if let known = isDeleted[name] { return known }
-        if isDeleted.count >= DeletedHolders.knownMax { isDeleted.removeAll() }
-        let answer = AccountAnswer(await registers.perform(.read(Address(name))))
-        isDeleted[name] = if case .account(let account?) = answer { !account.isPerson } else { false }
-        return isDeleted[name] == true
+        await fate(of: name, asking: registers) != .kept
+    }
+
+    private mutating func fate(of name: UserName, asking registers: any RegisterService) async -> Fate {
+        if let known = fates[name] { return known }
+        if fates.count >= DeletedHolders.knownMax { fates.removeAll() }
+        let fate: Fate = await Self.readFate(of: name, from: AccountAccess(registers: registers))
+        fates[name] = fate
+        return fate
+    }
+
+    private static func readFate(of name: UserName, from access: AccountAccess) async -> Fate {
+        do throws(Denial) {
+            let account: Account? = try await access.account(named: name)
+            if account?.isPerson == false { return .deleted }
+            let time: WallTime? =
+                account == nil ? try await access.releaseTime(ofFree: name) : try await access.handoverTime(of: name)
+            return time.map { .released(at: $0) } ?? .kept
+        } catch {
+            return .kept
+        }
+    }
+}
+
+extension AccountAccess {
+    /// Files from before this time belong to a former holder of an account's name; `nil` if none is known.
+    ///
+    /// The account can be older than the release: that of a namesake, in a region that was linked later.
+    func handoverTime(of name: UserName) async throws(Denial) -> WallTime? {
+        guard let released = try await releaseTime(of: name) else { return nil }
+        let created: [UInt8] = try await registers.perform(.read(Address(name).part(.created))).value()
+        return AccountDirectory.time(created).map { min($0, released) }
     }
 }

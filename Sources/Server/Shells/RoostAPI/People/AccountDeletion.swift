@@ -28,7 +28,7 @@ public struct AccountDeletion: Sendable {
         registers: any RegisterService, media: (any MediaService)? = nil, departures: [any AccountDeparture] = []
     ) {
         access = AccountAccess(registers: registers)
-        avatars = AvatarKeeping(media: media)
+        avatars = AvatarKeeping(media: media, access: access)
         self.departures = departures
     }
 

@@ -137,6 +137,30 @@ import Testing
         }
     }
 
+    @Test func `a release during a round takes only the former holder's files`() async throws {
+        try await TestServer.run { server in
+            let (token, ada) = (try await server.register("ada"), try #require(UserName("ada")))
+            _ = try await server.ask("DELETE", "/v1/me", #"{"password":"correct horse"}"#, token: token)
+            var round = DeletedHolders()
+            #expect(await round.contains(ada, asking: server.registers))
+            _ = try await NameRelease(name: ada, access: AccountAccess(registers: server.registers)).run(among: [])
+            let now = WallClock.now + .days(1)
+            var former = StoredFile(length: 1, digests: [], holds: [])
+            former.keep(by: ada, until: .highest, at: 1)
+            former.keep(asAvatarOf: Address(ada), until: .highest, at: 1)
+            former.keep(inBackupOf: ada, at: now - .days(2))
+            var next = former
+            next.keep(by: ada, until: .highest, at: now - .seconds(1))
+            #expect(await round.removed(from: next, asking: server.registers, at: now).holders(at: now) == [ada])
+            #expect(await round.removed(from: former, asking: server.registers, at: now - .days(2)) == former)
+            var ended = await round.removed(from: former, asking: server.registers, at: now)
+            ended.merge(former)
+            #expect(!ended.isKept(at: now))
+            ended.merge(next)
+            #expect(ended.isKept(at: now), "another owner has the next holder's upload")
+        }
+    }
+
     @Test func `a picture is kept as long as it is shown`() async throws {
         try await TestServer.run { server in
             let ada = try await server.register("ada")

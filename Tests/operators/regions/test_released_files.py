@@ -1,0 +1,57 @@
+"""The files of a name that is given out again."""
+
+import hashlib
+import itertools
+
+from harness import nodes
+from harness.regions import wait_until_linked
+from harness.waiting import wait_for
+from operators.restoring.case import ask, copies, upload
+
+from .globe import Globe, person
+
+NUMBERS = itertools.count()
+# A node's first round takes its files in 256 steps of 100 ms. The links need the first ones.
+EARLIER, LATER = 40, 41
+
+
+class ReleasedFiles(Globe):
+    def store(self, node, device, step):
+        path = self.folder / "file"
+        while True:
+            path.write_text(str(next(NUMBERS)))
+            if hashlib.sha256(nodes.file_id(path).encode()).digest()[0] == step:
+                return upload(node, device.token, path)
+
+    def release(self, node, name):
+        for verb in "delete", "release":
+            self.operate(node, "user", verb, name, "--yes")
+
+    def test_the_former_holders_files_go_and_the_next_ones_stay(self):
+        europe, asia = (self.enterContext(self.cluster(place)).nodes[0] for place in range(2))
+        kept = [self.store(europe, person(europe, "namesake"), EARLIER)]
+        person(asia, "namesake")
+        self.release(asia, "namesake")
+        self.link(europe, asia, "asia", "--own-name", "europe")
+        wait_until_linked([europe, asia])
+        self.operate(europe, "user", "move", "namesake", "--region", "asia")
+
+        homes = {"local": europe, "free": europe, "moved": europe, "far": asia, "abroad": asia}
+        former = {name: self.store(europe, person(home, name), LATER) for name, home in homes.items()}
+        self.operate(europe, "user", "move", "moved", "--region", "asia")
+        for name, home in (homes | {"moved": asia}).items():
+            self.release(home, name)
+        for name in "local", "moved", "abroad":
+            holder = person(europe, name)
+            kept.append(self.store(europe, holder, EARLIER))
+            self.assertEqual(holder.request("PATCH", "/v1/me", {"avatar": former[name]}), "MEDIA_GONE", name)
+            self.assertEqual(holder.request("PATCH", "/v1/me", {"avatar": kept[-1]})["avatar"], kept[-1])
+        self.operate(europe, "user", "move", "local", "--region", "asia")
+
+        europe.kill()
+        europe.start()
+        europe.wait_until_ready()
+        wait_until_linked([europe, asia])
+        for name, file in former.items():
+            wait_for(f"the file of {name} goes", lambda file=file: not copies([europe], file))
+        self.assertEqual([ask(europe, f"GET /v1/media/{file}", holder.token).status for file in kept], [200] * 4)
