@@ -15,8 +15,10 @@ extension DeviceDirectory {
                 let answer = try await NodeResources(try NodeAddress(node)).request(.GET, "/readyz")
                 let regions: [String] = try JSONDecoder().decode(Readiness.self, from: Data(answer.body)).regions ?? []
                 let names: [String] = regions.map { "\(user)@\($0)" }
-                let found: DeviceDirectory? = known.first { names.contains($0.url.lastPathComponent) }
-                return DeviceDirectory(url: found?.url ?? url, user: user, nodes: nodes)
+                // In the node's order, which has unlinked regions last.
+                let found: [DeviceDirectory] = names.flatMap { name in known.filter { $0.url.lastPathComponent == name }
+                }
+                return DeviceDirectory(url: found.first?.url ?? url, user: user, nodes: nodes)
             } catch {
                 continue
             }

@@ -75,7 +75,13 @@ final class NodeHealth: HealthService {
     /// Follows a new ring. Call it before the shards get the ring.
     func adopt(_ record: EpochRecord) {
         gate.follow(record.restoration)
-        state.withLock { ($0.cluster, $0.regions) = (record.origin, record.otherRegions.map(\.origin)) }
+        // A device keeps the id of its first region, also after its user has moved out and that region was unlinked.
+        var regions: [ClusterID] = []
+        for region in record.otherRegions + record.regions
+        where region.origin != record.origin && !regions.contains(region.origin) {
+            regions.append(region.origin)
+        }
+        state.withLock { ($0.cluster, $0.regions) = (record.origin, regions) }
         set(.restore, isRestoring ? "a restore is under way: if roost restore has stopped, run it again" : nil)
     }
 
