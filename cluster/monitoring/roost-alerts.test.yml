@@ -373,6 +373,15 @@ tests:
         exp_samples: [{labels: '{alertname="RoostCertificateOrdersFailing"}', value: 1}]
       - {eval_time: 61m, expr: *firing, exp_samples: []}
 
+  - name: old nodes return after a restore, and are stopped
+    interval: 1m
+    input_series:
+      - {series: 'roost_problem{job="roost", instance="n1", kind="twoGenerations"}', values: 1 1 stale}
+    promql_expr_test:
+      - {eval_time: 0m, expr: *firing, exp_samples: []}
+      - {eval_time: 1m, expr: *firing, exp_samples: [{labels: '{alertname="RoostTwoGenerations"}', value: 1}]}
+      - {eval_time: 2m, expr: *firing, exp_samples: []}
+
   - name: one node loses a region, then all
     interval: 1m
     input_series:

@@ -65,6 +65,14 @@ groups:
           summary: Prometheus cannot read {{ $labels.instance }}. Check its admin-listen, the firewall and the token.
           command: roost config check
 
+      - alert: RoostTwoGenerations
+        expr: max by (job) (roost_problem{kind="twoGenerations"})
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Nodes from before and after a restore run side by side, and exchange no messages. Stop the old ones.
+          command: roost status --check
+
       - alert: RoostRegionCutOff
         expr: max by (job, other_region) (roost_region_up) == 0
         for: 1m

@@ -2,12 +2,12 @@ import { openForm, toast } from "../elements/dialogs.js";
 import { logo, make, refill, tool } from "../elements/make.js";
 import { pickLanguage } from "../languages/choice.js";
 import { useLanguage } from "../languages/text.js";
-import { explain } from "../wording/words.js";
+import { explain, list } from "../wording/words.js";
 import { hasToken, keepToken, request } from "./admin.js";
 import { Feed } from "./feed.js";
 import { logIn, loginPage } from "./login.js";
 import { overviewPage } from "./overview/page.js";
-import { prose } from "./parts.js";
+import { hint, prose } from "./parts.js";
 import { patch } from "./patch.js";
 import { invitationsPage } from "./people/invitations.js";
 import { reportsPage } from "./people/reports.js";
@@ -88,6 +88,12 @@ function warning({ outage, session, overview }, isOverview) {
 }
 
 /** @param {Feed} feed */
+function regionScope({ overview }) {
+    const others = overview?.regions?.map(({ name }) => name);
+    return others && hint(`This covers only the region ${overview?.region}, not ${list(others)}.`);
+}
+
+/** @param {Feed} feed */
 function showPage(feed) {
     leavePage();
     const offered = feed.mayAct ? pages : [];
@@ -95,15 +101,18 @@ function showPage(feed) {
     const links = offered.map(({ hash, title }) =>
         make("a", { href: hash, id: `to-${title}`, "aria-current": hash === page.hash ? "page" : null }, title));
     const alarm = make("div", { role: "alert" });
+    const scope = make("div", { class: "scope" });
     const source = feed.session && `${feed.mayAct ? "On" : "Read only, on"} ${feed.session.node}`;
     refill(frame, [
         make("header", { class: "roof" }, make("div", { class: "beam" }, logo(),
             feed.mayAct && make("nav", { class: "tabs", "aria-label": "Pages" }, links),
-            make("p", { class: "source hint cut" }, source), tool("leave", "Log out", { click: logOut })), alarm),
+            make("p", { class: "source hint cut" }, source), tool("leave", "Log out", { click: logOut })),
+        scope, alarm),
         page.draw(shown.signal, feed),
     ]);
     scrollTo(0, 0);
     feed.watch(shown.signal, () => {
+        patch(scope, [regionScope(feed)]);
         patch(alarm, [warning(feed, page === pages[0])]);
         const marks = { ok: "", notice: "", warning: "Warning · ", critical: "Critical · " };
         document.title =

@@ -1,5 +1,7 @@
 """A person in a browser logs in at another region, has her chats, contacts and waiting messages, and moves there."""
 
+import json
+
 from harness import regions
 from harness.operating import run
 
@@ -41,3 +43,17 @@ def test_chats_and_messages_follow_a_traveller(roost, start_cluster, world_of):
     asia.start()
     abroad.see(".msg", "Are you there?")
     same(abroad.texts()[-3:], ["While you fly", "I live here now", "Are you there?"])
+
+
+def test_the_dashboard_names_the_other_region(roost, start_cluster, world_of):
+    world = world_of(start_cluster(1, slots=8))
+    [europe] = world.nodes
+    data = "--data", europe.folder / "data"
+    regions.link(europe, start_cluster(1, slots=8).nodes[0], "asia")
+    run(roost, "sign-up", "closed", *data)
+    tab = world.visit("operator", url="about:blank")
+    tab.page.goto(json.loads(run(roost, "dashboard", "--json", *data))["link"])
+    tab.see("#verdict", "asia lets everybody sign up")
+    tab.click("nav a", "Invitations")
+    tab.see(".sheet .hint", "asia lets everybody sign up")
+    tab.see(".scope", "only the region europe, not asia")

@@ -11,6 +11,8 @@ public struct StatusPage: Equatable, Sendable {
     public var suffix: String
     /// The losses that nobody has accepted, or the loss of the ring, in words.
     public var lossLines: [String] = []
+    /// That another generation of the cluster runs, in words. Advice about single nodes would then mislead.
+    public var generationLines: [String] = []
 
     /// Creates a page.
     public init(nodes: [NodeReport], ring: RingReport?, progress: MoveProgress?, suffix: String = "") {
@@ -28,7 +30,7 @@ public struct StatusPage: Equatable, Sendable {
 
     /// Whether every slot has all its copies, nothing is lost, and no disk, memory or clock needs an operator.
     public var isHealthy: Bool {
-        guard let ring, slotLines(ring).isEmpty, lossLines.isEmpty else { return false }
+        guard let ring, slotLines(ring).isEmpty, lossLines.isEmpty, generationLines.isEmpty else { return false }
         return !nodes.contains {
             $0.diskFull || $0.memoryFull == true || $0.state == "cutOff" || ($0.clockAheadMs ?? 0) != 0
                 || ($0.slotsQuarantined ?? 0) > 0
@@ -79,6 +81,7 @@ public struct StatusPage: Equatable, Sendable {
     /// What the state means and what to do, the worst problem first.
     public var advice: [String] {
         guard let ring else { return lossLines.isEmpty ? adviceWithoutRing : lossLines }
+        guard generationLines.isEmpty else { return generationLines + lossLines }
         let lines = slotLines(ring) + lossLines + nodeLines(ring) + moveLines
         guard lines.isEmpty else { return lines }
         let copies: String =

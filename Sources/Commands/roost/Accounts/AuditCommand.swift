@@ -19,6 +19,7 @@ struct AuditCommand: AsyncParsableCommand {
 
     func run() async throws {
         var answer: AuditAnswer = try await node.get("/admin/v1/audit", as: AuditAnswer.self)
+        await RegionRemarks(node: node).printScope()
         if let text = search?.lowercased() {
             answer.entries.removeAll { !Self.row($0).joined(separator: " ").lowercased().contains(text) }
         }

@@ -18,6 +18,7 @@ struct ReportsCommand: AsyncParsableCommand {
 
         func run() async throws {
             let answer: ReportsAnswer = try await node.get("/admin/v1/reports", as: ReportsAnswer.self)
+            await RegionRemarks(node: node).printScope()
             if json { return try printJSON(answer) }
             guard !answer.reports.isEmpty else { return print("No open reports.") }
             for report in answer.reports {
@@ -68,6 +69,7 @@ struct ReportsCommand: AsyncParsableCommand {
                 ids: ids.isEmpty ? nil : ids, from: from.map(UserOptions.folded), about: about.map(UserOptions.folded),
                 all: all ? true : nil)
             let closed = try await node.post("/admin/v1/reports/close", request, as: ReportsAnswer.self).reports
+            await RegionRemarks(node: node).printScope()
             print("Closed \(closed.count) report\(closed.count == 1 ? "" : "s").")
             let unknown: [String] = Set(ids).subtracting(closed.map(\.id)).sorted()
             guard unknown.isEmpty else {

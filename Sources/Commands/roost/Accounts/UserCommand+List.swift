@@ -30,6 +30,7 @@ struct UserSelection: ParsableArguments {
             users += page.users
             next = page.next
         }
+        await RegionRemarks(node: node).printScope()
         return users.sorted { $0.user < $1.user }
     }
 }

@@ -71,6 +71,7 @@ extension BackupCommand {
                 }
                 throw error
             }
+            await RegionRemarks(node: node).printScope()
             if !isUsable { throw ExitCode.failure }
         }
 

@@ -61,6 +61,7 @@ struct LossesCommand: AsyncParsableCommand {
 
         func run() async throws {
             let answer: LossesAnswer = try await LossesCommand.fetch(from: node)
+            await RegionRemarks(node: node).printScope()
             if json { return try printJSON(answer) }
             for loss in answer.accepted {
                 Output.line("\(head(of: loss)) Accepted \(loss.acceptedAtMs?.utcText ?? "").")

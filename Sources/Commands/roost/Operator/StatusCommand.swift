@@ -31,7 +31,7 @@ struct StatusCommand: AsyncParsableCommand {
         if json { return try printJSON(try await node.get("/admin/v1/status", as: [NodeStatusAnswer].self)) }
         var page: StatusPage = try await StatusCommand.page(of: node)
         let overview: OverviewChecks = await OverviewChecks(node: node)
-        page.lossLines = overview.lossLines
+        (page.lossLines, page.generationLines) = (overview.lossLines, overview.generationLines)
         for line in page.lines { print(line) }
         for finding in await FeatureChecks(node: node, page: page).run() { print(finding.text) }
         for finding in overview.findings { Output.line(finding.text) }

@@ -24,8 +24,9 @@ struct RegionCommand: AsyncParsableCommand {
 
         func run() async throws {
             let answer: RegionsAnswer = try await node.get(path, as: RegionsAnswer.self)
-            if json { return try printJSON(answer) }
-            print(answer.regions.isEmpty ? "This cluster has no regions: see roost region link --help" : answer.table)
+            let none: String = "This cluster has no regions: see roost region link --help"
+            if json { try printJSON(answer) } else { print(answer.regions.isEmpty ? none : answer.table) }
+            await RegionRemarks(node: node).printSignUp()
         }
     }
 
@@ -59,6 +60,7 @@ struct RegionCommand: AsyncParsableCommand {
         func run() async throws {
             let plan: RegionsAnswer = try await post("plan")
             if !json { print("The regions after this change:\n\(plan.table)\n\n\(plan.conflictReport)") }
+            RegionRemarks.print(plan.signUp)
             if json, dryRun || plan.isBlocked { try printJSON(plan) }
             guard !plan.isBlocked else { throw Refused("Nothing was changed: some names or addresses exist twice.") }
             guard !dryRun else { return }

@@ -48,7 +48,7 @@ struct DoctorCommand: AsyncParsableCommand {
             var page: StatusPage = try await StatusCommand.page(of: node)
             if files.isStandard { page.suffix = "" }
             let overview: OverviewChecks = await OverviewChecks(node: node)
-            page.lossLines = overview.lossLines
+            (page.lossLines, page.generationLines) = (overview.lossLines, overview.generationLines)
             let level: Finding.Level = page.isHealthy ? .ok : .failed
             findings += page.advice.map { Finding(level, "cluster", $0) }
             findings += page.sizeLines.map { Finding(.warning, "cluster", $0) }

@@ -6,7 +6,7 @@ struct OverviewChecks {
     /// `StatusPage` and `FeatureChecks` have their own words for these problems.
     private static let shown: Set<String> = [
         "noCluster", "noMajority", "nodeAway", "slowNode", "diskFull", "memoryFull", "wrongClock", "certificate",
-        "damage", "move", "settings", "fewCopies", "dataLost",
+        "damage", "move", "settings", "fewCopies", "dataLost", "twoGenerations",
     ]
 
     /// `nil` if the node gave none.
@@ -27,6 +27,11 @@ struct OverviewChecks {
             return view.hasLostRing == true ? view.problems.flatMap { [$0.sentence, $0.hint].compactMap { $0 } } : []
         }
         return view.problems.filter { $0.kind == "dataLost" }.map(\.sentence) + view.lossLines
+    }
+
+    var generationLines: [String] {
+        let problem: Problem? = view?.problems.first { $0.kind == "twoGenerations" }
+        return [problem?.sentence, problem?.hint].compactMap { $0 }
     }
 
     var findings: [Finding] {

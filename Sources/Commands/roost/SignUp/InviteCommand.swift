@@ -80,6 +80,7 @@ struct InviteCommand: AsyncParsableCommand {
 
         func run() async throws {
             let list = try await node.get(InviteCommand.path, as: InvitationAnswer.List.self)
+            await RegionRemarks(node: node).printScope()
             if json { return try printJSON(list) }
             guard !list.invitations.isEmpty else { return print("There are no invitations.") }
             let rows: [[String]] = list.invitations.map { one in

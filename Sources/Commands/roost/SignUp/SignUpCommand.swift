@@ -5,7 +5,7 @@ import RoostAPI
 struct SignUpCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "sign-up", abstract: "Show or change who may create an account.",
-        discussion: "A change holds at once on all nodes. roost user add works in every mode.")
+        discussion: "A change holds at once on all nodes of this region. roost user add works in every mode.")
 
     private struct Change: Encodable {
         let mode: SignUpMode?
@@ -37,7 +37,11 @@ struct SignUpCommand: AsyncParsableCommand {
             mode == nil && usersInvite == nil
             ? try await node.get(path, as: SignUpAnswer.self)
             : try await node.post(path, Change(mode: mode, usersInvite: usersInvite), as: SignUpAnswer.self)
-        if json { return try printJSON(rules) }
+        if json { try printJSON(rules) } else { show(rules) }
+        await RegionRemarks(node: node).printSignUp()
+    }
+
+    private func show(_ rules: SignUpAnswer) {
         switch rules.mode {
         case .open:
             let who = rules.passwords ? "reaches the server" : "can log in at the provider"

@@ -35,10 +35,14 @@ package struct Administration {
         let registers: any RegisterService = control.registers
         router.add(middleware: ErrorAnswerMiddleware(isForOperators: true))
         let restoration = RestorationResources(control: control, accounts: accounts.directory)
-        let regions = RegionResources(desk: RegionDesk(restoration: restoration))
+        let desk = RegionDesk(restoration: restoration)
+        let signUps = RegionSignUps(control: control, admission: admission, logger: logger)
+        let generations = GenerationWatch(desk: desk, logger: logger)
+        let regions = RegionResources(desk: desk, signUps: signUps)
         let lostAccounts = LostAccounts(admission: admission, mailboxes: accounts.mailboxes, control: control)
         let notes = ClusterNotes(registers: registers, audit: port.audit)
-        let surveyor = ClusterSurveyor(notes: notes, losses: losses, measure: measure)
+        let surveyor = ClusterSurveyor(
+            notes: notes, losses: losses, generations: generations, signUps: signUps, measure: measure)
         services = [losses]
         add([
             AdmissionAdminResources(
@@ -51,6 +55,8 @@ package struct Administration {
             RestoredLosses(exchange: losses),
             regions,
             regions.desk,
+            signUps,
+            generations,
             UserAdminResources(control: control, ending: accounts.deletion),
             GroupAdminResources(control: control),
             OversightResources(registers: registers, directory: accounts.directory, admission: admission),

@@ -12,6 +12,7 @@ package protocol NodeControl: Sendable {
     var local: MemberDescription { get }
     var questions: NodeQuestions { get }
     var regionCalls: RegionCalls { get }
+    var foreignGossip: ForeignGossip { get }
     /// `nil` if the node has none.
     var clusterKeys: Keyring? { get }
     /// They also take changes during a restore.

@@ -3,7 +3,7 @@ import { icon, make } from "../../elements/make.js";
 import { action, button, choice, field, selection } from "../../elements/parts.js";
 import { list, span } from "../../wording/words.js";
 import { get, post } from "../admin.js";
-import { hint, into, load, nothing, sheet, showLink } from "../parts.js";
+import { hint, into, load, nothing, prose, sheet, showLink } from "../parts.js";
 import { moment } from "../units.js";
 
 /** @typedef {{ mode: string, usersInvite: boolean, ignoredBy?: string[] }} Rules */
@@ -22,7 +22,7 @@ function drawRules({ mode, usersInvite, ignoredBy = [] }, changed) {
         const content = [
             selection({ text: "Who may sign up", value: mode, options: modes, change: into(wish, "mode") }),
             choice({ text: "Users may invite", isOn: usersInvite, change: into(wish, "usersInvite") }),
-            hint("A change holds at once on all nodes. You can always add users yourself."),
+            hint("A change holds at once on all nodes of this cluster. You can always add users yourself."),
         ];
         openForm({ title: "Sign-up", deed: "Save", content, save: () => post("sign-up", wish).then(changed) });
     };
@@ -73,7 +73,13 @@ function row({ id, inviter, uses, used, expiresAtMs }, changed) {
 /** @param {AbortSignal} signal */
 export function invitationsPage(signal) {
     const [rules, open] = [make("div", { class: "stack" }), make("div", { class: "stack" })];
+    const abroad = make("div", { class: "stack" });
     function refresh() {
+        void load(abroad, async () => {
+            /** @type {{ warnings: string[] }} */
+            const { warnings } = await get("sign-up/regions", { signal });
+            return warnings.map((text) => make("p", { class: "hint no" }, prose(text)));
+        });
         void load(rules, async () => drawRules(await get("sign-up", { signal }), refresh));
         void load(open, async () => {
             /** @type {{ invitations: Invitation[] }} */
@@ -84,5 +90,5 @@ export function invitationsPage(signal) {
     }
     refresh();
     return sheet("Invitations", button([icon("plus", "s"), "Invite"], () => invite(refresh), "btn main"),
-        make("h2", {}, "Sign-up"), rules, make("h2", {}, "Open invitations"), open);
+        make("h2", {}, "Sign-up"), rules, abroad, make("h2", {}, "Open invitations"), open);
 }

@@ -63,6 +63,10 @@ import Testing
         Trouble(.critical, "the region asia is cut off (the hosts of asia do not answer)…in asia run `roost status`") {
             $0.loseRegion("noRoute", on: 0...4)
         },
+        Trouble(.critical, "another generation of this cluster runs at b:1…choose the side that stays") {
+            $0.parts[1].figures.otherGenerations = [OtherGeneration(address: "b:1", isNewer: nil)]
+            $0.lose(.refused, 2, 3, 4)
+        },
         Trouble(.warning, "n2 has no link to the region asia (the cluster keys…`roost key show FILE`") {
             $0.loseRegion("wrongKey", on: 1...1)
         },

@@ -20,6 +20,7 @@ package struct Overview: Codable, Sendable {
     package var region: String?
     /// The other regions.
     package var regions: [RegionFigures]?
+    package var signUp: SignUpComparison?
     package var severity = Severity.ok
     package var headline: String = ""
     /// The worst first, and causes before their symptoms.
@@ -74,6 +75,12 @@ package struct Overview: Codable, Sendable {
     /// Like `the losses of n2`; `nil` if all members have told theirs.
     package var unknownLosses: String? {
         lossesUnknownOn.flatMap { $0.isEmpty ? nil : "the losses of \(Words.list($0))" }
+    }
+
+    /// What an answer about this cluster leaves out, as a sentence; `nil` without other regions.
+    package var regionScope: String? {
+        guard let region, let regions else { return nil }
+        return "This covers only the region \(region), not \(Words.list(regions.map(\.name)))."
     }
 
     package mutating func removeUserNames() {

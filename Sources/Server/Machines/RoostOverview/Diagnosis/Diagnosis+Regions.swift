@@ -12,7 +12,9 @@ extension Diagnosis {
             effect: "messages to people there wait on their senders' devices, these people cannot log in here, and "
                 + "nobody can sign up",
             advice: "check the network, and in \(first.name) run", command: "roost status",
-            hint: "Only if it is gone for good, run `roost region unlink \(Words.argument(first.name))`.",
+            hint: "If its disks are lost, run `roost restore` on new nodes there, and then here "
+                + "`roost region link HOST:PORT --name \(Words.argument(first.name))`. Only without a backup, give up "
+                + "its accounts with `roost region unlink \(Words.argument(first.name))`.",
             patience: .seconds(5))
         return explained(finding, by: first)
     }
@@ -26,6 +28,23 @@ extension Diagnosis {
             effect: "some clients cannot write to people there",
             advice: "on \(nodes.names), check the firewall, and read", command: Self.readLog, patience: .seconds(10))
         return explained(finding, by: region)
+    }
+
+    /// Only a notice, because operators may want the difference.
+    var regionSignUp: Finding? {
+        guard let rules = view.signUp else { return nil }
+        if !rules.gaps.isEmpty {
+            return Finding(
+                kind: .regionSignUp, severity: .notice, cause: Words.list(rules.gaps.map { "the \($0.text)" }),
+                effect: "these people can log in everywhere",
+                advice: "in \(Words.list(rules.gaps.map(\.region))), see the rules with", command: "roost sign-up")
+        }
+        guard !rules.unasked.isEmpty else { return nil }
+        return Finding(
+            kind: .regionSignUp, severity: .notice,
+            cause: "the rules of sign-up in \(Words.list(rules.unasked)) could not be read",
+            effect: "more people may be admitted there", advice: "there, run", command: "roost sign-up",
+            hint: "A region with release 0.7 does not tell its rules.", patience: .seconds(10))
     }
 
     /// Adds the reason, and replaces the advice if the network is not to blame.

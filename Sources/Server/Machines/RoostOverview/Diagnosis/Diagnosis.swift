@@ -14,8 +14,10 @@ struct Diagnosis {
     /// The worst first.
     var findings: [Finding] {
         guard view.ring != nil else { return [noCluster] }
+        let generations = GenerationDiagnosis(members: members)
         let singles: [Finding?] = [
-            absence, brokenLink, slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk, diskFilling,
+            generations.isReplaced ? nil : absence, generations.finding, regionSignUp,
+            brokenLink, slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk, diskFilling,
             damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup, fewCopies,
             regionAway, regionLink, dataLost, clockJump, damagedFiles, unreadable, lossNotStored,
         ]
@@ -26,8 +28,10 @@ struct Diagnosis {
 
     var allIsWell: String {
         "All is well: \(Words.count(members.count, "node")), \(Words.count(view.accounts, "account")), "
-            + "\(Words.count(view.sessions, "connection"))." + unchecked
+            + "\(Words.count(view.sessions, "connection"))." + scope + unchecked
     }
+
+    private var scope: String { view.regionScope.map { " \($0)" } ?? "" }
 
     private var unchecked: String {
         let unread: [OverviewNode] = members.filter { !$0.hasReadDisks(at: view.atMs) }

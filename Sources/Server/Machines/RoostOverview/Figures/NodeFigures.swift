@@ -37,6 +37,7 @@ package struct NodeFigures: Codable, Sendable {
     /// The members to which it has no link.
     package var unreached: [String] = []
     package var regions: [RegionLinkFigures]?
+    package var otherGenerations: [OtherGeneration]?
     package var settingMistakes: Int = 0
     /// Whether an operator has sent its clients to other nodes.
     package var isDrained: Bool = false

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostOverview
 import RoostRing
 
 /// The body of `POST /admin/v1/regions/plan` and of `POST /admin/v1/regions/link`.
@@ -66,6 +67,8 @@ public struct RegionsAnswer: Codable, Sendable {
     public var regions: [Entry]
     /// In a plan, and after a link: what exists twice.
     public var conflicts: [Conflict]?
+    /// In a plan, and after a link: how the rules of sign-up differ.
+    package var signUp: SignUpComparison?
 
     init(_ list: [Region], own: ClusterID) {
         regions = list.map {

@@ -87,7 +87,7 @@ struct RegionDesk: AdminFeature, Service {
         return RegionFacts(
             own: RegionList([own]), regions: RegionList(record.regions), clusterVersion: record.clusterVersion,
             versions: offer.versions, restoredAt: record.restoration?.restoredAt,
-            isRestoring: record.restoration?.isUnderWay == true)
+            isRestoring: record.restoration?.isUnderWay == true, isRewind: record.restoration?.isRewind)
     }
 
     private func check() async throws {

@@ -32,6 +32,8 @@ struct RegionFacts: Codable, Sendable {
     let versions: ClosedRange<ClusterVersion>
     let restoredAt: WallTime?
     let isRestoring: Bool
+    /// Whether `restoredAt` is the time of a rewind.
+    var isRewind: Bool?
 
     func entry(named name: String) throws(Denial) -> Region {
         guard let own = own.entries.first else { throw .retry("region \(name) has not described itself") }

@@ -18,6 +18,7 @@ struct RegionResources: AdminFeature {
     }
 
     let desk: RegionDesk
+    let signUps: RegionSignUps
 
     private var registers: any RegisterService { desk.control.registers }
 
@@ -32,8 +33,8 @@ struct RegionResources: AdminFeature {
             }
         }
         router.get("/admin/v1/regions") { _, _ in try await Self.answer { try await linker.list() } }
-        post("/admin/v1/regions/plan", linker.plan)
-        post("/admin/v1/regions/link", linker.link)
+        post("/admin/v1/regions/plan") { await signUps.completed(try await linker.plan($0)) }
+        post("/admin/v1/regions/link") { await signUps.completed(try await linker.link($0)) }
         post("/admin/v1/regions/unlink") { (body: Unlink) in
             try await linker.unlink(body.name.split(separator: ",", omittingEmptySubsequences: false).map(String.init))
         }

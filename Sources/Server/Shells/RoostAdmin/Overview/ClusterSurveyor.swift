@@ -15,6 +15,8 @@ actor ClusterSurveyor {
     private let measure: @Sendable () async -> NodeContribution
     private let notes: ClusterNotes
     private let losses: LossExchange
+    private let generations: GenerationWatch
+    private let signUps: RegionSignUps
     private var machine = OverviewMachine()
     private var gauges = OverviewGauges()
     private var ring: RingSurvey?
@@ -22,11 +24,16 @@ actor ClusterSurveyor {
     private var running: Task<Overview, Never>?
     private var hasMetMembers: Bool = false
 
-    init(notes: ClusterNotes, losses: LossExchange, measure: @escaping @Sendable () async -> NodeContribution) {
+    init(
+        notes: ClusterNotes, losses: LossExchange, generations: GenerationWatch, signUps: RegionSignUps,
+        measure: @escaping @Sendable () async -> NodeContribution
+    ) {
         control = losses.control
         self.measure = measure
         self.notes = notes
         self.losses = losses
+        self.generations = generations
+        self.signUps = signUps
     }
 
     nonisolated func answerQuestions() {
@@ -54,6 +61,7 @@ actor ClusterSurveyor {
     private func contribution() async -> NodeContribution {
         var part: NodeContribution = await measure()
         part.figures.lossFailure = losses.ledger.failure
+        part.figures.otherGenerations = await generations.others()
         part.backup = await notes.backup
         part.backupRun = await notes.backupRun
         return part
@@ -96,6 +104,7 @@ actor ClusterSurveyor {
         (view.cluster, view.ring) = (record?.clusterID.description, ring?.figures)
         if control.hasLostRing(record) { view.hasLostRing = true }
         view.region = record?.region?.name
+        view.signUp = await signUps.latest
         // A backup is noted after its end, so it does not contain its own note.
         if let restoration = record?.restoration, !restoration.isRewind {
             view.backup = LastBackup(atMs: restoration.backupAt)

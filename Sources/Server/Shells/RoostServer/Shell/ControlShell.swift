@@ -28,6 +28,7 @@ final class ControlShell: @unchecked Sendable {
     let identityGuard: SharedIdentityGuard
     let keys: TransportKeys
     let questions: NodeQuestions
+    let foreignGossip = ForeignGossip()
     private(set) var machine: ControlMachine
     private var actions: [ControlAction] = []
     private var gossip: GossipPort?
@@ -383,6 +384,7 @@ final class ControlShell: @unchecked Sendable {
     // MARK: Events
 
     func received(_ datagram: GossipDatagram, from endpoint: IPEndpoint) {
+        if keys.keyring != nil, let own = machine.record?.clusterID { foreignGossip.note(sealed: datagram, in: own) }
         step { machine, actions in machine.received(datagram, from: endpoint, now: .now, into: &actions) }
     }
 

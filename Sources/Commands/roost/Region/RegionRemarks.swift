@@ -1,0 +1,38 @@
+import RoostConnection
+import RoostOverview
+
+/// What a command adds about the other regions. It goes to standard error, so that JSON and CSV stay whole.
+struct RegionRemarks {
+    let node: NodeOption
+
+    /// Says that the answer leaves out the other regions, if there are any.
+    func printScope() async {
+        if let scope = await scope() { Output.warning(scope) }
+    }
+
+    private func scope() async -> String? {
+        do {
+            return try await Overview.fetch(from: node).regionScope
+        } catch {
+            // The command's own request reports a node that fails. A release without an overview has no regions.
+            return nil
+        }
+    }
+
+    /// Names the regions that admit more people than others, or cannot be asked.
+    func printSignUp() async {
+        do {
+            Self.print(try await node.get("/admin/v1/sign-up/regions", as: SignUpComparison.self))
+        } catch ClientError.refused(_, status: 404, _, _) {
+            if await scope() != nil { Self.print(nil) }
+        } catch {
+            Output.warning("Warning: Not checked: who may sign up in other regions. \(error)")
+        }
+    }
+
+    /// `nil` comes from release 0.7.
+    static func print(_ comparison: SignUpComparison?) {
+        let older: String = "This node's release cannot ask the regions who may sign up: see `roost sign-up` in each."
+        for warning in comparison?.warnings ?? [older] { Output.warning("Warning: \(warning)") }
+    }
+}
