@@ -77,5 +77,5 @@ class Answers(Globe):
         send("bob", self.europe)
         self.assertEqual(len(admin(self.europe, "user?user=bob")["devices"]), 1)
         self.assertIn("was logged out", send("lost", self.europe, code=1))
-        send("lost", self.europe, "--register")
+        self.assertIn("If the account is gone", send("lost", self.europe, "--register", code=1))
         self.assertNotIn("region", self.said("user", "list").stderr)
