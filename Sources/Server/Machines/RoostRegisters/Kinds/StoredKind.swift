@@ -38,11 +38,13 @@ public enum StoredKind: String, CaseIterable, Sendable {
         // An account's hold on an upload, or on a file of its chat backups.
         case .file:
             Rules(
-                .other, check: nil, deletion: .byOwners, release: .keep, move: .stay, backup: .asMedia, restore: .copy)
+                .other, check: nil, deletion: .byOwners, release: .byOwners, move: .stay, backup: .asMedia,
+                restore: .copy)
         // The hold of a profile or a group on its picture.
         case .avatar:
             Rules(
-                .other, check: nil, deletion: .endPicture, release: .keep, move: .stay, backup: .asMedia, restore: .copy
+                .other, check: nil, deletion: .endPicture, release: .byOwners, move: .stay, backup: .asMedia,
+                restore: .copy
             )
         // The mark of a file that was fetched from another region. That region's holds decide.
         case .fileCopy:
