@@ -52,6 +52,7 @@ class Answers(Globe):
         export = self.said("user", "export").stdout
         self.join()
         scope = "This covers only the region europe, not asia."
+        wait_for("the overview has asia", lambda: admin(self.europe, "overview").get("regions"))
         for words in "user list --search bob", "user list --count", "reports", "audit", "invite list", "losses":
             answer = self.said(*words.split(), "--json")
             self.assertIn(scope, answer.stderr, words)
@@ -78,4 +79,4 @@ class Answers(Globe):
         self.assertEqual(len(admin(self.europe, "user?user=bob")["devices"]), 1)
         self.assertIn("was logged out", send("lost", self.europe, code=1))
         self.assertIn("If the account is gone", send("lost", self.europe, "--register", code=1))
-        self.assertNotIn("region", self.said("user", "list").stderr)
+        wait_for("lists name no region", lambda: "region" not in self.said("user", "list").stderr)

@@ -2,10 +2,11 @@
 
 import hashlib
 import itertools
+import time
 
 from harness import nodes
 from harness.regions import wait_until_linked
-from harness.waiting import wait_for
+from harness.waiting import PATIENCE
 from operators.restoring.case import ask, copies, upload
 
 from .globe import Globe, person
@@ -48,10 +49,19 @@ class ReleasedFiles(Globe):
             self.assertEqual(holder.request("PATCH", "/v1/me", {"avatar": kept[-1]})["avatar"], kept[-1])
         self.operate(europe, "user", "move", "local", "--region", "asia")
 
-        europe.kill()
-        europe.start()
-        europe.wait_until_ready()
-        wait_until_linked([europe, asia])
-        for name, file in former.items():
-            wait_for(f"the file of {name} goes", lambda file=file: not copies([europe], file))
+        def left():
+            return [name for name, file in former.items() if copies([europe], file)]
+
+        # A round that comes before the link keeps the files for an hour. A restart begins another one.
+        for seconds in 10, 10, 20, 40, PATIENCE:
+            europe.kill()
+            europe.start()
+            europe.wait_until_ready()
+            wait_until_linked([europe, asia])
+            end = time.monotonic() + seconds
+            while left() and time.monotonic() < end:
+                time.sleep(0.1)
+            if not left():
+                break
+        self.assertEqual(left(), [])
         self.assertEqual([ask(europe, f"GET /v1/media/{file}", holder.token).status for file in kept], [200] * 4)
