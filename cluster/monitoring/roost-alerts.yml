@@ -70,7 +70,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Nodes from before and after a restore run side by side, and exchange no messages. Stop the old ones.
+          summary: Nodes from before and after a restore run side by side, and exchange no messages. Stop one side.
           command: roost status --check
 
       - alert: RoostRegionCutOff

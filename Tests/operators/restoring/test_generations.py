@@ -4,6 +4,8 @@ import json
 import pathlib
 import shutil
 
+import pytest
+
 from harness import nodes
 from harness.operating import admin_request, finish, run
 from harness.regions import peer_address
@@ -39,14 +41,20 @@ def supplant(cluster, is_restored=True):
     return new, old
 
 
-def test_both_generations_report_each_other_until_the_old_one_stops(roost, start_cluster, tmp_path):
+@pytest.mark.parametrize("has_bystanders", [False, pytest.param(True, marks=pytest.mark.long)])
+def test_both_generations_report_each_other_until_the_old_one_stops(roost, start_cluster, tmp_path, has_bystanders):
     run(roost, "key", "new", tmp_path / "key")
     keyed = [*OPTIONS, "--cluster-key", str(tmp_path / "key")]
-    # These meet first, and are asked last.
-    keyless = supplant(start_cluster(2, OPTIONS, 8))
-    unrelated = supplant(start_cluster(2, keyed, 8), is_restored=False)
+    bystanders = []
+    if has_bystanders:
+        # A pair without a key, and an unrelated one. They meet first, and are asked last.
+        bystanders += supplant(start_cluster(2, OPTIONS, 8))
+        bystanders += supplant(start_cluster(2, keyed, 8), is_restored=False)
     new, old = supplant(start_cluster(2, keyed, 8))
-    advice = {new: f"old nodes from before the restore run at {peer_address(old)}", old: "on the old nodes (n1), run"}
+    advice = {
+        new: f"old nodes from before the restore run at {peer_address(old)}",
+        old: "unless the restore was a trial, on the old nodes (n1), run",
+    }
     for node, words in advice.items():
         wait_for("the alarm", lambda node=node: alarms(node), 0.3)
         assert words in json.loads(operate(node, "status", "--check", "--json", code=2))["headline"]
@@ -62,4 +70,4 @@ def test_both_generations_report_each_other_until_the_old_one_stops(roost, start
     old.kill()
     wait_for("the end of the alarm", lambda: not alarms(new), 0.5)
     assert "twoGenerations" not in admin_request(new, "/metrics")
-    assert [alarms(node) for node in (*keyless, *unrelated)] == [[]] * 4
+    assert [alarm for node in bystanders for alarm in alarms(node)] == []

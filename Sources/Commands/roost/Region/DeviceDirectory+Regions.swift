@@ -16,7 +16,8 @@ extension DeviceDirectory {
                 let regions: [String] = try JSONDecoder().decode(Readiness.self, from: Data(answer.body)).regions ?? []
                 let names: [String] = regions.map { "\(user)@\($0)" }
                 // In the node's order, which has unlinked regions last.
-                let found: [DeviceDirectory] = names.flatMap { name in known.filter { $0.url.lastPathComponent == name }
+                let found: [DeviceDirectory] = names.flatMap { name in
+                    known.filter { $0.url.lastPathComponent == name }
                 }
                 return DeviceDirectory(url: found.first?.url ?? url, user: user, nodes: nodes)
             } catch {

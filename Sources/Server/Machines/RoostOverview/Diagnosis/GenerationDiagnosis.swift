@@ -25,10 +25,10 @@ struct GenerationDiagnosis {
                 + "A stopped host can join again with an empty data directory.")
         if isReplaced {
             finding.cause = "this cluster was restored at \(addresses), and its old nodes still run"
-            finding.advice = "on the old nodes (\(running.names)), run"
+            finding.advice = "unless the restore was a trial, on the old nodes (\(running.names)), run"
         } else if others.allSatisfy({ $0.isNewer == false }) {
             finding.cause = "old nodes from before the restore run at \(addresses)"
-            finding.advice = "on their hosts, run"
+            finding.advice = "unless the restore was a trial, on their hosts, run"
         }
         return finding
     }
