@@ -37,6 +37,10 @@ class ReleasedFiles(Globe):
         wait_until_linked([europe, asia])
         self.operate(europe, "user", "move", "namesake", "--region", "asia")
 
+        # This leaves an older mark in the region of the name's third holder.
+        person(europe, "abroad")
+        self.release(europe, "abroad")
+
         homes = {"local": europe, "free": europe, "moved": europe, "far": asia, "abroad": asia}
         former = {name: self.store(europe, person(home, name), LATER) for name, home in homes.items()}
         self.operate(europe, "user", "move", "moved", "--region", "asia")

@@ -159,10 +159,12 @@ public struct Admission: Sendable {
             guard error == .nameTaken, try await access.account(named: account.name)?.password == account.password
             else { throw error }
         }
-        if let released {
-            // The former holder may have lived in another region.
-            let mark: Address = Address(account.name).part(.released)
-            _ = await registers.carryOut(.change(mark, .replace([], with: ReleaseMark(time: released).encode())))
+        // The former holder may have lived in another region, and an earlier one in this.
+        let mark: Address = Address(account.name).part(.released)
+        if let released, case .value(let old) = await registers.perform(.read(mark)),
+            ReleaseMark(stored: old)?.time ?? 0 < released
+        {
+            _ = await registers.carryOut(.change(mark, .replace(old, with: ReleaseMark(time: released).encode())))
         }
         await onCreated(account.name)
     }
