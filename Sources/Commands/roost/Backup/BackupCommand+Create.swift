@@ -75,6 +75,7 @@ extension BackupCommand {
                 }
                 throw error
             }
+            await RegionRemarks(node: node).printScope()
             if !isUsable { throw ExitCode.failure }
         }
 

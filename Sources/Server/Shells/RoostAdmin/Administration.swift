@@ -35,11 +35,15 @@ package struct Administration {
         let registers: any RegisterService = control.registers
         router.add(middleware: ErrorAnswerMiddleware(isForOperators: true))
         let restoration = RestorationResources(control: control, accounts: accounts.directory)
+        let desk = RegionDesk(restoration: restoration)
+        let signUps = RegionSignUps(control: control, admission: admission, logger: logger)
+        let generations = GenerationWatch(desk: desk, logger: logger)
         let lostAccounts = LostAccounts(admission: admission, mailboxes: accounts.mailboxes, control: control)
         let regions = RegionResources(
-            desk: RegionDesk(restoration: restoration), loss: RegionLoss(accounts: lostAccounts, exchange: losses))
+            desk: desk, loss: RegionLoss(accounts: lostAccounts, exchange: losses), signUps: signUps)
         let notes = ClusterNotes(registers: registers, audit: port.audit)
-        let surveyor = ClusterSurveyor(notes: notes, losses: losses, measure: measure)
+        let surveyor = ClusterSurveyor(
+            notes: notes, losses: losses, generations: generations, signUps: signUps, measure: measure)
         services = [losses]
         add([
             AdmissionAdminResources(
@@ -52,6 +56,8 @@ package struct Administration {
             RestoredLosses(exchange: losses),
             regions,
             regions.desk,
+            signUps,
+            generations,
             UserAdminResources(control: control, ending: accounts.deletion),
             GroupAdminResources(control: control),
             OversightResources(registers: registers, directory: accounts.directory, admission: admission),

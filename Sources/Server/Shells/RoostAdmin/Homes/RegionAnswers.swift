@@ -1,4 +1,5 @@
 import RoostCore
+import RoostOverview
 import RoostRing
 
 /// The body of `POST /admin/v1/regions/plan` and of `POST /admin/v1/regions/link`.
@@ -74,6 +75,8 @@ public struct RegionsAnswer: Codable, Sendable {
     public var restored: Bool?
     /// After a region is unlinked or replaced: the names that stay closed. `nil` if nobody has looked for them.
     public var lostNames: [String]?
+    /// In a plan, and after a link: how the rules of sign-up differ.
+    package var signUp: SignUpComparison?
 
     init(_ list: [Region], own: ClusterID) {
         regions = list.map {

@@ -34,6 +34,8 @@ struct RegionFacts: Codable, Sendable {
     let isRestoring: Bool
     /// `nil` in release 0.7.
     var findsLostNames: Bool? = true
+    /// Whether `restoredAt` is the time of a rewind.
+    var isRewind: Bool?
 
     func entry(named name: String) throws(Denial) -> Region {
         guard let own = own.entries.first else { throw .retry("region \(name) has not described itself") }
