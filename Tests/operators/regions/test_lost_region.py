@@ -130,6 +130,9 @@ class LostRegion(Globe):
         self.assertEqual(self.bob.request("GET", "/v1/contacts")["contacts"], ["ada"])
         self.assertCountEqual([one["group"] for one in self.bob.request("GET", "/v1/groups")["groups"]], [east, west])
         self.assertEqual(admin(self.europe, "losses")["losses"], [])
+        self.bob.request("PUT", "/v1/contacts/sam", {})
+        self.link(self.europe, self.asia, "asia")
+        self.assertEqual(self.bob.request("GET", "/v1/contacts")["contacts"], ["ada", "sam"])
 
     def expect_closed_until_accepted(self, group, *names):
         for name in names:

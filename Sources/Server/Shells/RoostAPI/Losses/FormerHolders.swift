@@ -4,7 +4,7 @@ import RoostServerCore
 import RoostTransport
 
 /// Repeats in a restored region what other regions' deletions and releases have done to its groups and contacts since
-/// the backup. Otherwise a name's next holder would inherit them. It can be repeated.
+/// the backup. Otherwise a name's next holder would inherit them.
 package struct FormerHolders: Sendable {
     private let backupAt: WallTime
     private let groups: GroupAccess
@@ -17,8 +17,12 @@ package struct FormerHolders: Sendable {
         departure = GroupDeparture(registers: admission.registers, passwords: admission.random)
     }
 
-    package func remove(from wholes: [Address]) async throws {
+    package func remove(fromGroupsIn wholes: [Address]) async throws {
         _ = try await wholes.filter(\.isGroup).mapSideBySide { try await remove(fromGroup: $0) }
+    }
+
+    /// A list of people does not say which holder it means, so this also removes a next holder who was added since.
+    package func remove(fromContactsIn wholes: [Address]) async throws {
         _ = try await wholes.compactMap(\.user).mapSideBySide { try await remove(fromPeopleOf: $0) }
     }
 

@@ -60,7 +60,11 @@ struct RegionLinker: Sendable {
         for region in link.list.active { keys += try await calls.ask(region, RegionDesk.pushKeys, ()) }
         var lost: [String]?
         if link.isSuccessor {
-            lost = try await loss.cover(link.list, restored: link.new) { try await spread(link.list, pushKeys: keys) }
+            // Contacts that people have made since a complete link must stay.
+            let isBehind: Bool = await loss.isUnfinished || link.isRestored
+            lost = try await loss.cover(link.list, restored: isBehind ? link.new : nil) {
+                try await spread(link.list, pushKeys: keys)
+            }
         } else {
             try await spread(link.list, pushKeys: keys)
         }
@@ -250,8 +254,9 @@ struct RegionLinker: Sendable {
     /// Notes that a namesake holds the name after somebody else, as a release would have.
     private func markAsLater(_ holder: RegionsAnswer.Holder) async throws {
         guard let name = UserName(holder.user), let time = holder.createdAtMs else { return }
-        let mark = ReleaseMark(time: time)
-        _ = try await desk.registers.update(Address(name).part(.released)) { $0.isEmpty ? mark.encode() : $0 }
+        _ = try await desk.registers.update(Address(name).part(.released)) {
+            ReleaseMark(time: max(time, ReleaseMark(stored: $0)?.time ?? 0)).encode()
+        }
     }
 
     private func spread(_ list: [Region], pushKeys: [[UInt8]]) async throws {

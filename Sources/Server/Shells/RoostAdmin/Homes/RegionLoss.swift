@@ -26,6 +26,11 @@ struct RegionLoss: Sendable {
 
     private var calls: RegionCalls { exchange.control.regionCalls }
 
+    /// Whether a link or an unlink was interrupted.
+    var isUnfinished: Bool {
+        get async { await exchange.openLosses().contains { $0.cause == Loss.uncheckedRegion } }
+    }
+
     init(accounts: LostAccounts, exchange: LossExchange) {
         (self.accounts, self.exchange) = (accounts, exchange)
         calls.answer(Self.topic) { [self] in try await align($0) }
@@ -40,6 +45,7 @@ struct RegionLoss: Sendable {
     func cover(_ list: [Region], restored: Region?, _ change: () async throws -> Void) async throws -> [String]? {
         for region in list.active where try await !isAble(region) {
             try await change()
+            if await isUnfinished { try await withdraw(Loss.uncheckedRegion) }
             return nil
         }
         var all = LostData()
@@ -48,7 +54,7 @@ struct RegionLoss: Sendable {
         try await change()
         var lost = LostData()
         lost.accounts = try await patiently {
-            if let restored { try await align(list, with: restored) }
+            try await align(list, with: restored)
             return try await accounts.listedNames().map(\.text).sorted()
         }
         // A restore brings back people whom an unlink has listed.
@@ -65,12 +71,12 @@ struct RegionLoss: Sendable {
         try await exchange.publish()
     }
 
-    private func align(_ list: [Region], with restored: Region) async throws {
+    private func align(_ list: [Region], with restored: Region?) async throws {
         for region in list.active {
             var next: Int? = 0
             while let cursor = next {
                 next = try await calls.ask(
-                    region, Self.topic, Alignment(isRestored: region.id == restored.id, cursor: cursor))
+                    region, Self.topic, Alignment(isRestored: region.id == restored?.id, cursor: cursor))
             }
         }
     }
@@ -82,9 +88,13 @@ struct RegionLoss: Sendable {
         for old in record.regions where old.isRetired {
             successors[old.id] = record.regions.active.first { $0.origin == old.origin }?.id
         }
-        try await StaleHomes(registers: exchange.control.registers, successors: successors).correct(wholes)
-        if request.isRestored, let backupAt = record.restoration?.backupAt {
-            try await FormerHolders(since: backupAt, admission: accounts.admission).remove(from: wholes)
+        if !record.otherRegions.isEmpty {
+            try await StaleHomes(registers: exchange.control.registers, successors: successors).correct(wholes)
+        }
+        if let backupAt = record.restoration?.backupAt {
+            let holders = FormerHolders(since: backupAt, admission: accounts.admission)
+            try await holders.remove(fromGroupsIn: wholes)
+            if request.isRestored { try await holders.remove(fromContactsIn: wholes) }
         }
         return next
     }
