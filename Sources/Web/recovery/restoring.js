@@ -1,6 +1,6 @@
 import { Refusal } from "../api/api.js";
 import { fromBase64, isSame } from "../encryption/bytes.js";
-import { isSameDevice } from "../encryption/chain.js";
+import { isRecoveryCode, isSameDevice } from "../encryption/chain.js";
 import { readContent } from "../encryption/content.js";
 import { fileId } from "../encryption/file.js";
 import { unseal } from "../encryption/primitives.js";
@@ -63,8 +63,24 @@ export async function recover(home, typed, { removesOthers, skipsDamage }) {
     await client.takeRecovery({ identity: chain.heads[1], contents, accepted, witnesses });
     await publishPrekey(home, keys);
     await changeChain(home, { added: own, signer: keys.own, removes: () => removesOthers });
+    if (removesOthers) await endOtherLogins(home, own.device);
     await client.ownChain();
     return { savedAtMs: backups[0]?.savedAtMs, count: records.filter(({ content }) => content).length };
+}
+
+/**
+ * The code has removed the linked devices. Logins that were never linked end without the password.
+ *
+ * @param {Home} home
+ * @param {bigint} own
+ */
+async function endOtherLogins({ api }, own) {
+    for (const { device } of (await api.get("devices")).devices) {
+        if (BigInt(device) === own || isRecoveryCode(device)) continue;
+        await api.delete(`devices/${device}`).catch((error) => {
+            if (error.code !== "UNKNOWN_DEVICE") throw error;
+        });
+    }
 }
 
 /**

@@ -30,6 +30,7 @@ extension RoostClient {
             $0.isLinked && !$0.isCurrent && (removingOtherDevices || $0.addedAt == nil)
         }
         try await add(own.party, inPlaceOf: others.map { DeviceID($0.id) }, by: keys.own)
+        if removingOtherDevices { try await endOtherLogins() }
         try await publish(prekey: keys.prekey.published, ofCode: keys.own.device)
         let records: [BackupFormat.Record] = BackupFormat.merge(backups.map(\.records))
         var saved: BackupState = try backupState()
@@ -51,6 +52,17 @@ extension RoostClient {
         return Recovery(
             savedAt: backups.first.map { Date(milliseconds: $0.head.savedAtMs) },
             messages: records.count { $0.content != nil }, isDamaged: isDamaged)
+    }
+
+    /// The code has removed the linked devices. Logins that were never linked end without the password.
+    private func endOtherLogins() async throws(Failure) {
+        for device in try await devices() where !device.isCurrent {
+            do throws(Failure) {
+                try await request(.DELETE, "/v1/devices/\(device.id)")
+            } catch {
+                guard case .refused("UNKNOWN_DEVICE", _) = error else { throw error }
+            }
+        }
     }
 
     /// A new device cannot know its latest backup. Its contacts know what the account has written since.

@@ -92,10 +92,6 @@ struct RecoveryCommand: AsyncParsableCommand {
                 } catch let failure as RoostClient.Failure where failure == .backupDamaged {
                     throw ChatFailure("\(failure). To restore the rest, add --skip-damage")
                 }
-                // The code removes only linked devices. Whoever knew the former password may have another login.
-                for device in try await client.devices() where removeOthers && !device.isCurrent && !device.isLinked {
-                    try await client.removeDevice(device.id, password: password)
-                }
                 try await client.backUp()
                 for device in try await client.devices() where !device.isCurrent {
                     print(
