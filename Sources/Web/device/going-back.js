@@ -67,11 +67,16 @@ export function goesBack(state, user, shown, pinned) {
     if (user === state.user) return false;
     const { hasGoneBack, newIdentity, verified } = state.people.get(user) ?? {};
     const identities = identitiesOf(state, user);
-    const latest = identities.at(-1) ?? newIdentity ?? pinned ?? verified ?? shown;
+    const used = pinned ?? verified;
+    const latest = identities.at(-1) ?? newIdentity ?? used ?? shown;
     // Nothing shows the age of an identity, so the first answer after a restore may have an older one.
-    const isBack = shown !== latest && (hasGoneBack || identities.includes(shown) || isUnchecked(state, user));
+    const isBack = shown !== latest && (hasGoneBack || [used, ...identities].includes(shown) || isUnchecked(state, user));
     noteChecked(state, user);
     if (shown === latest) {
+        // The server can show the lost identity for a moment. The others must not pass for new ones afterwards.
+        for (const identity of [used, newIdentity, latest]) {
+            if (hasGoneBack && identity) setLatest(state, user, identity);
+        }
         const hasWaited = hasGoneBack || (newIdentity && !pinned && !verified);
         if (hasWaited) state.people.change(user, { hasGoneBack: false, newIdentity: undefined });
     } else if (!isBack) {

@@ -26,7 +26,7 @@ extension EncryptedSession {
         let before: PersonState = people[other] ?? PersonState()
         var history: IdentityHistory = before.history
         if identity(of: other) == nil, history.differsFromAccepted(shown, restoredAt: link.restoredAt) { return true }
-        history.take(shown, known: before.newIdentity ?? identity(of: other), restoredAt: link.restoredAt)
+        history.take(shown, used: identity(of: other), waiting: before.newIdentity, restoredAt: link.restoredAt)
         if history != before.history { changePerson(other) { $0.history = history } }
         guard history.hasGoneBack else {
             if before.history.hasGoneBack { changePerson(other) { $0.newIdentity = nil } }

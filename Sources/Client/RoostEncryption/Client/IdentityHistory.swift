@@ -4,7 +4,7 @@ import RoostCore
 struct IdentityHistory: Equatable, Sendable {
     static let countMax: Int = 16
 
-    /// Oldest first; empty until the identity changes. One that has come back is listed when the person agrees.
+    /// Oldest first; empty until the identity changes. One that has come back is listed when the wait ends.
     private(set) var identities: [[UInt8]] = []
     /// The restore after which the server last answered for the account.
     var checkedAfter: WallTime = 0
@@ -22,12 +22,13 @@ struct IdentityHistory: Equatable, Sendable {
         !hasGoneBack && !isUnchecked(after: restoredAt) && identities.last ?? shown != shown
     }
 
-    /// Takes the identity in an answer of the server. `known` is the last one that the device has seen.
-    mutating func take(_ shown: [UInt8], known: [UInt8]?, restoredAt: WallTime) {
-        let latest: [UInt8] = identities.last ?? known ?? shown
+    /// Takes the identity in an answer of the server. `used` is that of the stored chain, or the verified one.
+    mutating func take(_ shown: [UInt8], used: [UInt8]?, waiting: [UInt8]?, restoredAt: WallTime) {
+        let latest: [UInt8] = identities.last ?? waiting ?? used ?? shown
         if shown == latest {
-            hasGoneBack = false
-        } else if hasGoneBack || identities.contains(shown) || isUnchecked(after: restoredAt) {
+            // The server can show the lost identity for a moment. The others must not pass for new ones afterwards.
+            if hasGoneBack { for case let identity? in [used, waiting, latest] { accept(identity) } }
+        } else if hasGoneBack || shown == used || identities.contains(shown) || isUnchecked(after: restoredAt) {
             // Nothing shows the age of an identity, so the first answer after a restore may have an older one.
             lose(latest)
         } else {
