@@ -169,7 +169,7 @@ extension EncryptedSession {
                 isIncomplete = isIncomplete || now.since(learnedAt) < EncryptedSession.newDeviceTimeout
             }
         }
-        link.fetched[answer.user] = Fetched(at: now, nextID: nextID, prekeys: prekeys)
+        link.fetched[answer.user] = FetchedPrekeys(at: now, nextID: nextID, prekeys: prekeys)
         if isIncomplete { scheduleRefetch(answer.user, at: now + EncryptedSession.newDevicePause) }
     }
 

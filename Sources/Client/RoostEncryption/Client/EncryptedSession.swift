@@ -29,7 +29,7 @@ public struct EncryptedSession: Equatable, Sendable {
     /// The next id of a draft or an unread message.
     var nextID: UInt64 = 1
     /// What a restart and a new connection forget.
-    var link = Link()
+    var link = ConnectionState()
     var ownChange: ChainChange? {
         didSet { changes.insert(.ownChange) }
     }
@@ -39,81 +39,6 @@ public struct EncryptedSession: Equatable, Sendable {
     var changes: Set<SessionRecord> = []
     /// The actions of the current event.
     var output = Output()
-
-    /// What holds for one connection.
-    struct Link: Equatable, Sendable {
-        var isOnline = false
-        var hasLargeGroups = false
-        /// When the server was last restored, as its `welcome` says; 0 for never.
-        var restoredAt: WallTime = 0
-        /// The contacts to ask for because of that, the most recent one last.
-        var unchecked: [UserName] = []
-        /// Those whose request has no other reason.
-        var checking: Set<UserName> = []
-        /// When what was sent before had arrived. After a day, the same holds again.
-        var drainedAt: WallTime?
-        /// The accounts whose keys were requested.
-        var fetching: Set<UserName> = []
-        /// Of these, the ones to fetch again: the answer on its way may be too old.
-        var fetchAgain: Set<UserName> = []
-        /// The accounts whose last request was only for the chain.
-        var withoutPrekeys: Set<UserName> = []
-        /// The last answers, by account.
-        var fetched: [UserName: Fetched] = [:]
-        /// Accounts to ask again at a time: the last answer was an error, or lacked a new device's prekey.
-        var refetchAt: [UserName: WallTime] = [:]
-        /// When a device was first seen in a chain that was known before.
-        var learnedAt: [Reader: WallTime] = [:]
-        var hasReportedLinking = false
-        /// People of whom the person was told that they have no keys.
-        var reportedKeyless: Set<UserName> = []
-        /// How often an account's keys were fetched in vain.
-        var misses: [UserName: Int] = [:]
-        /// How many requests for an account's keys have failed in a row.
-        var unanswered: [UserName: Int] = [:]
-        /// People to whom the person wants to write although the server's chain does not fit.
-        var agreed: Set<UserName> = []
-        /// How many messages were sent again to a device, and since when.
-        var resent: [RepairPeer: Budget] = [:]
-        /// How often the views of a person have made this device fetch chains.
-        var comparisons: [UserName: Budget] = [:]
-        /// When a repair last began a session with a device.
-        var repairedAt: [Reader: WallTime] = [:]
-        /// How often the reports of a person have made this device fetch their chain.
-        var reportFetches: [UserName: Budget] = [:]
-        var hasRetiredSessions = false
-        /// Recipients whose streams may have numbers that this device does not know of.
-        var paused: Set<Address> = []
-
-        /// The id of the prekey that the server has, 0 for none; `nil` before its answer.
-        var publishedPrekey: UInt32?
-        /// The server's prekey is newer than this device's database.
-        var lacksPrivatePrekey = false
-        /// The earliest time for the next upload of a prekey.
-        var uploadAt: WallTime = 0
-
-        /// The request for `ownChange` that is on its way.
-        var changeRequest: Request?
-        var changeConflicts = 0
-        /// The first entry of the last upload of the own chain.
-        var uploadedFrom: Int?
-        /// Whether the nodes have the request to link this device.
-        var isOffered = false
-        /// When to ask for the answer to it.
-        var pollAt: WallTime = 0
-        /// When to ask for the account's groups.
-        var groupsAt: WallTime = 0
-        var groups = GroupLookups()
-
-        var hasDrained: Bool { drainedAt != nil }
-    }
-
-    struct Fetched: Equatable, Sendable {
-        let at: WallTime
-        /// Drafts from this id on are younger than the answer.
-        let nextID: UInt64
-        let prekeys: [Reader: [UInt8]]
-    }
 
     /// The transaction comes first, then the requests.
     struct Output: Equatable, Sendable {
@@ -179,7 +104,7 @@ public struct EncryptedSession: Equatable, Sendable {
     public mutating func connected(
         hasLargeGroups: Bool = false, restoredAt: WallTime = 0, now: WallTime, random: inout some Randomness
     ) -> [Action] {
-        link = Link()
+        link = ConnectionState()
         link.isOnline = true
         link.hasLargeGroups = hasLargeGroups
         link.restoredAt = restoredAt
@@ -196,7 +121,7 @@ public struct EncryptedSession: Equatable, Sendable {
 
     /// The connection is lost. Nothing is encrypted until the next one.
     public mutating func disconnected() {
-        link = Link()
+        link = ConnectionState()
     }
 
     /// The backlog has arrived.

@@ -1,0 +1,76 @@
+import RoostCore
+
+/// What an ``EncryptedSession`` knows for one connection.
+struct ConnectionState: Equatable, Sendable {
+    var isOnline = false
+    var hasLargeGroups = false
+    /// When the server was last restored, as its `welcome` says; 0 for never.
+    var restoredAt: WallTime = 0
+    /// The contacts to ask for because of that, the most recent one last.
+    var unchecked: [UserName] = []
+    /// Those whose request has no other reason.
+    var checking: Set<UserName> = []
+    /// When what was sent before had arrived. After a day, the same holds again.
+    var drainedAt: WallTime?
+    /// The accounts whose keys were requested.
+    var fetching: Set<UserName> = []
+    /// Of these, the ones to fetch again: the answer on its way may be too old.
+    var fetchAgain: Set<UserName> = []
+    /// The accounts whose last request was only for the chain.
+    var withoutPrekeys: Set<UserName> = []
+    /// The last answers, by account.
+    var fetched: [UserName: FetchedPrekeys] = [:]
+    /// Accounts to ask again at a time: the last answer was an error, or lacked a new device's prekey.
+    var refetchAt: [UserName: WallTime] = [:]
+    /// When a device was first seen in a chain that was known before.
+    var learnedAt: [Reader: WallTime] = [:]
+    var hasReportedLinking = false
+    /// People of whom the person was told that they have no keys.
+    var reportedKeyless: Set<UserName> = []
+    /// How often an account's keys were fetched in vain.
+    var misses: [UserName: Int] = [:]
+    /// How many requests for an account's keys have failed in a row.
+    var unanswered: [UserName: Int] = [:]
+    /// People to whom the person wants to write although the server's chain does not fit.
+    var agreed: Set<UserName> = []
+    /// How many messages were sent again to a device, and since when.
+    var resent: [RepairPeer: Budget] = [:]
+    /// How often the views of a person have made this device fetch chains.
+    var comparisons: [UserName: Budget] = [:]
+    /// When a repair last began a session with a device.
+    var repairedAt: [Reader: WallTime] = [:]
+    /// How often the reports of a person have made this device fetch their chain.
+    var reportFetches: [UserName: Budget] = [:]
+    var hasRetiredSessions = false
+    /// Recipients whose streams may have numbers that this device does not know of.
+    var paused: Set<Address> = []
+
+    /// The id of the prekey that the server has, 0 for none; `nil` before its answer.
+    var publishedPrekey: UInt32?
+    /// The server's prekey is newer than this device's database.
+    var lacksPrivatePrekey = false
+    /// The earliest time for the next upload of a prekey.
+    var uploadAt: WallTime = 0
+
+    /// The request for `ownChange` that is on its way.
+    var changeRequest: EncryptedSession.Request?
+    var changeConflicts = 0
+    /// The first entry of the last upload of the own chain.
+    var uploadedFrom: Int?
+    /// Whether the nodes have the request to link this device.
+    var isOffered = false
+    /// When to ask for the answer to it.
+    var pollAt: WallTime = 0
+    /// When to ask for the account's groups.
+    var groupsAt: WallTime = 0
+    var groups = GroupLookups()
+
+    var hasDrained: Bool { drainedAt != nil }
+}
+
+struct FetchedPrekeys: Equatable, Sendable {
+    let at: WallTime
+    /// Drafts from this id on are younger than the answer.
+    let nextID: UInt64
+    let prekeys: [Reader: [UInt8]]
+}
