@@ -5,6 +5,7 @@ import shutil
 
 from harness import nodes
 from harness.operating import finish, run
+from harness.people import Chat
 from harness.regions import peer_address, wait_until_linked
 from harness.waiting import wait_for
 from operators.restoring.case import admin, ask
@@ -196,9 +197,11 @@ class Linking(Globe):
             for socket in abroad, local:
                 self.assertIn("a region was lost", frame(socket, "bye")["reason"])
         wait_until_linked([self.europe, asia])
-        with traveller.session() as abroad:
+        with traveller.session() as abroad, Chat(self.roost, self.europe.folder, "eve", self.europe) as chat:
+            chat.prints("* connected to")
             ada.send(traveller.name)
             self.assertEqual(frame(abroad, "message")["from"], ada.name)
             asia.kill()
             self.operate(self.europe, "region", "unlink", "asia", "--yes")
             self.assertIn("a region was lost", frame(abroad, "bye")["reason"])
+            chat.prints("not connected (a region was lost")

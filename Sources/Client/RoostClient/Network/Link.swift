@@ -18,6 +18,8 @@ final class Link: ClientSocketDelegate, Sendable {
     let signals: AsyncStream<Void>
     private let signal: AsyncStream<Void>.Continuation
     private let input = Mutex(Input())
+    /// The reason in `bye`. The close frame after it has the same text for all reasons.
+    private let farewell: Mutex<String?> = Mutex(nil)
     private let socket: NIOLoopBound<ClientSocket>
 
     private init(_ socket: ClientSocket) {
@@ -62,6 +64,7 @@ final class Link: ClientSocketDelegate, Sendable {
     // MARK: On the event loop
 
     func received(_ frame: ServerFrame, on socket: ClientSocket) {
+        if case .bye(let reason, _) = frame { farewell.withLock { $0 = reason } }
         let count = input.withLock {
             $0.frames.append(frame)
             return $0.frames.count
@@ -72,7 +75,8 @@ final class Link: ClientSocketDelegate, Sendable {
     func readCycleEnded(on socket: ClientSocket) { signal.yield() }
 
     func ended(_ end: SocketEnd, on socket: ClientSocket) {
-        input.withLock { $0.end = end }
+        let reason: String? = end.code == .goingAway ? farewell.withLock { $0 } : nil
+        input.withLock { $0.end = reason.map { .closed(code: CloseCode.goingAway.rawValue, reason: $0) } ?? end }
         signal.yield()
         signal.finish()
     }
