@@ -1,3 +1,4 @@
+import "./device/forks.test.js";
 import "./device/identities.test.js";
 import "./encryption/vectors.test.js";
 import "./encryption/layers.test.js";

@@ -205,7 +205,7 @@ export class Device {
     #askAgain() {
         const { state } = this;
         const doubted = state.people.entries
-            .filter(([, person]) => person.mismatch || person.chainsDiffer || person.newIdentity || person.hasGoneBack)
+            .filter(([user, person]) => state.isBlocked(user) || person.hasGoneBack)
             .flatMap(([user, { mismatch }]) => [user, mismatch?.to ?? user]);
         for (const user of new Set([state.user, ...doubted])) fetchKeys(state, user);
     }

@@ -14,7 +14,8 @@ const singleFetchesMax = 4;
 const usersOfRequestMax = 200;
 
 /** @param {State} state @param {string} user */
-const knownEntries = (state, user) => state.contacts.get(user)?.chain.entries.length ?? 0;
+export const knownEntries = ({ link, contacts }, user) =>
+    (link.partial.get(user) ?? contacts.get(user)?.chain)?.entries.length ?? 0;
 
 /** @param {State} state @param {string} user */
 export function fetchKeys(state, user) {

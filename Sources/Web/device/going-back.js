@@ -69,8 +69,9 @@ export function goesBack(state, user, shown, pinned) {
     const identities = identitiesOf(state, user);
     const used = pinned ?? verified;
     const latest = identities.at(-1) ?? newIdentity ?? used ?? shown;
+    const isKnown = shown === used || identities.includes(shown);
     // Nothing shows the age of an identity, so the first answer after a restore may have an older one.
-    const isBack = shown !== latest && (hasGoneBack || [used, ...identities].includes(shown) || isUnchecked(state, user));
+    const isBack = shown !== latest && (hasGoneBack || isKnown || isUnchecked(state, user));
     noteChecked(state, user);
     if (shown === latest) {
         // The server can show the lost identity for a moment. The others must not pass for new ones afterwards.

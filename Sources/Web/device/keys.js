@@ -1,5 +1,5 @@
-import { fromBase64, toBase64 } from "../encryption/bytes.js";
-import { appendAll, isRecoveryCode } from "../encryption/chain.js";
+import { fromBase64, isSame, toBase64 } from "../encryption/bytes.js";
+import { head, isRecoveryCode } from "../encryption/chain.js";
 import { withoutRemoved } from "../encryption/contact.js";
 import { readPrekey } from "../encryption/prekey.js";
 import { sha256 } from "../encryption/primitives.js";
@@ -7,7 +7,8 @@ import { Refused } from "../encryption/refused.js";
 import { compareChains } from "../encryption/views.js";
 import { changeReaders } from "./copies.js";
 import { refuseDrafts } from "./drafts.js";
-import { awaitsPrekey, fetchKeys, fetchLater } from "./fetching.js";
+import { awaitsPrekey, fetchKeys, fetchLater, knownEntries } from "./fetching.js";
+import { judge, readChain, replaceChain, sharedDevices } from "./forks.js";
 import { differsFromAccepted, goesBack, noteChecked, setLatest } from "./going-back.js";
 import { checkOwnChain, retire, tellOfDevices, uploadChain } from "./own-keys.js";
 import { day, hour, inParts } from "./state.js";
@@ -15,6 +16,7 @@ import { day, hour, inParts } from "./state.js";
 // The chains and prekeys of accounts.
 
 /** @typedef {import("./state.js").State} State */
+/** @typedef {import("../encryption/chain.js").Chain} Chain */
 
 const hashText = /^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$/;
 const hashOf = async (/** @type {string} */ entry) => toBase64(await sha256(fromBase64(entry)));
@@ -59,11 +61,14 @@ async function lackKeys(state, user, code = "") {
 }
 
 /** @param {State} state @param {string} user @param {any} answer @returns {Promise<boolean>} Whether it is final. */
-async function takeKeys(state, user, { identity: claimed, length, from = 0, entries = [], prekeys = [] }) {
+async function takeKeys(state, user, answer) {
+    const { identity: claimed, length, from = 0, entries = [], prekeys = [] } = answer;
     const contact = await state.contact(user);
     const known = contact.chain.entries.length;
     // A proxy may answer with something else, and the chain may have been forgotten since the request.
-    if (typeof claimed !== "string" || !hashText.test(claimed) || from > known) return lackKeys(state, user);
+    if (typeof claimed !== "string" || !hashText.test(claimed) || from > knownEntries(state, user)) {
+        return lackKeys(state, user);
+    }
     state.link.failed.delete(user);
     const fresh = [...entries].slice(known - from);
     // The field `identity` is only the server's word. An entry that is not base64 is refused below.
@@ -73,11 +78,21 @@ async function takeKeys(state, user, { identity: claimed, length, from = 0, entr
         || (pinned ?? identity) !== identity) {
         return takeIdentity(state, user, identity);
     }
-    if (user === state.user && length < known) return uploadChain(state, length);
+    const offered = state.people.get(user)?.offered?.chain;
     let chain;
+    let verdict;
     try {
-        if (length < known) throw new Refused("chain", "the server shows a shorter chain");
-        chain = await appendAll(contact.chain, fresh.map((entry) => fromBase64(entry)));
+        chain = await readChain(state, contact.chain, answer);
+        if (!chain) {
+            fetchKeys(state, user);
+            return false;
+        }
+        const isEndExpected = user === state.user || (length >= known && !state.link.lagging.has(user));
+        verdict = await judge(state, chain, contact.chain, isEndExpected);
+        if (length < known && ["extend", "keep"].includes(verdict)) {
+            if (user === state.user) return uploadChain(state, length);
+            throw new Refused("chain", "the server shows a shorter chain");
+        }
     } catch (error) {
         state.count(error);
         // Groups go on with the sessions that exist.
@@ -85,7 +100,13 @@ async function takeKeys(state, user, { identity: claimed, length, from = 0, entr
         distrust(state, user);
         return true;
     }
-    if (chain !== contact.chain) {
+    if (verdict === "replace" || (verdict === "ask" && !(offered && isSame(head(offered), head(chain))))) {
+        const event = verdict === "ask" ? "devicesOffered" : "devicesReplaced";
+        for (const chat of chatsWith(state, user)) state.tell(chat, user, { event });
+    }
+    if (verdict === "replace") takeFork(state, chain);
+    else if (verdict !== "extend") chain = contact.chain;
+    else if (chain !== contact.chain) {
         // The person may have compared the number of a new identity before its chain was here.
         const verified = state.people.get(user)?.verified;
         if (verified && verified !== identity) return takeIdentity(state, user, identity);
@@ -93,13 +114,11 @@ async function takeKeys(state, user, { identity: claimed, length, from = 0, entr
         if (chain.removed.size > contact.chain.removed.size) {
             state.people.change(user, { removedAtMs: state.people.get(user)?.removedAtMs ?? state.nowMs });
         }
-        const added = [...chain.devices.keys()].filter((device) => !contact.chain.devices.has(device)).map(String);
-        if (known > 0) for (const device of added) state.link.times.set(`added ${user} ${device}`, state.nowMs);
-        if (user === state.user && state.isListed) tellOfDevices(state, added);
-        if (chain.entries.length < length) {
-            fetchKeys(state, user);
-            return false;
-        }
+        noteDevices(state, contact.chain, chain);
+    }
+    if (chain !== contact.chain && entries.length > 0 && chain.entries.length < length) {
+        fetchKeys(state, user);
+        return false;
     }
     await takePrekeys(state, chain, prekeys);
     if (user === state.user) await checkOwnChain(state);
@@ -107,7 +126,27 @@ async function takeKeys(state, user, { identity: claimed, length, from = 0, entr
     return true;
 }
 
-/** @param {State} state @param {import("../encryption/chain.js").Chain} chain @param {any[]} published */
+/** @param {State} state @param {Chain} chain */
+function takeFork(state, chain) {
+    const contact = /** @type {import("../encryption/contact.js").Contact} */ (state.contacts.get(chain.user));
+    replaceChain(state, contact, chain);
+    if (!state.people.get(state.user)?.chainsDiffer) excuseOwnDevices(state, chain.user);
+    noteDevices(state, contact.chain, chain);
+}
+
+/** @param {State} state @param {Chain} before @param {Chain} chain */
+function noteDevices(state, before, chain) {
+    const [{ user, entries }, shared] = [before, sharedDevices(before, chain)];
+    const added = [...chain.devices.keys()].filter((device) => !shared.includes(device)).map(String);
+    if (entries.length > 0) for (const device of added) state.link.times.set(`added ${user} ${device}`, state.nowMs);
+    if (user === state.user && state.isListed) tellOfDevices(state, added);
+}
+
+/** @param {State} state @param {string} user */
+const chatsWith = ({ groups }, user) => [user].concat(
+    groups.entries.flatMap(([name, { hasLeft, members }]) => (!hasLeft && members.members.includes(user) ? name : [])));
+
+/** @param {State} state @param {Chain} chain @param {any[]} published */
 async function takePrekeys(state, { user, devices }, published) {
     const prekeys = new Map();
     for (const [device, keys] of devices) {
@@ -142,9 +181,9 @@ function distrust(state, user) {
  * @param {string} fetched
  */
 async function recheckMismatches(state, fetched) {
-    for (const [user, { mismatch, chainsDiffer }] of state.people.entries) {
+    for (const [user, { mismatch, chainsDiffer, offered }] of state.people.entries) {
         const users = [user, mismatch?.to ?? user];
-        if (!(mismatch || chainsDiffer) || !users.includes(fetched)) continue;
+        if (!(mismatch || chainsDiffer) || offered || !users.includes(fetched)) continue;
         if (users.some((name) => state.link.fetching.has(name) || state.link.failed.has(name))) continue;
         const [sender, reader] = [await state.chain(user), await state.chain(users[1])];
         if (mismatch && (await compareChains(mismatch.view, sender, reader)) !== "same") distrust(state, user);
@@ -186,10 +225,8 @@ function takeIdentity(state, user, identity) {
  * @param {boolean} waits Whether the person must agree to it.
  */
 function tellOfIdentity(state, user, waits) {
-    const groups = state.groups.entries
-        .filter(([, { hasLeft, members }]) => !hasLeft && members.members.includes(user));
     const { isAccepted, hasGoneBack } = state.people.get(user) ?? {};
-    for (const chat of [user, ...groups.map(([name]) => name)]) {
+    for (const chat of chatsWith(state, user)) {
         state.tell(chat, user, { event: "newIdentity", ...(hasGoneBack && { hasGoneBack }) });
         // An answer would accept a stranger. Otherwise it may have to wait until the person agrees.
         if (chat === user && (!isAccepted || waits)) continue;
@@ -200,6 +237,7 @@ function tellOfIdentity(state, user, waits) {
 /** @param {State} state @param {string} user */
 function forgetIdentity(state, user) {
     state.contacts.delete(user);
+    state.link.partial.delete(user);
     state.link.fetched.delete(user);
     for (const [key, writer] of state.senderKeys.entries) if (writer.user === user) state.senderKeys.delete(key);
     // The new identity must not get what was written to the old one.
@@ -223,7 +261,11 @@ function forgetIdentity(state, user) {
  * @param {string} user
  */
 export function agreeToPerson(state, user) {
-    const { newIdentity } = state.people.get(user) ?? {};
+    const { newIdentity, offered } = state.people.get(user) ?? {};
+    if (offered && !newIdentity) {
+        takeFork(state, offered.chain);
+        fetchKeys(state, user);
+    }
     if (!newIdentity) return state.people.change(user, { mismatch: undefined, chainsDiffer: false });
     setLatest(state, user, newIdentity);
     return forgetIdentity(state, user);

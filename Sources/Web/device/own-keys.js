@@ -52,7 +52,7 @@ export async function checkOwnChain(state) {
     const { own, self: { linking, prekeys, recovered } } = state;
     const chain = await state.chain(own.user);
     const listed = chain.devices.get(own.device);
-    if (chain.removed.has(own.device)) return retire(state, "this device was removed");
+    if (!listed && (state.isListed || chain.removed.has(own.device))) return retire(state, "this device was removed");
     if (listed && !isSameDevice(listed, own.keys)) return retire(state, "the browser has deleted this device's keys");
     if (!state.isListed) {
         const head = headAfterAdding(chain, own.device);

@@ -147,6 +147,13 @@ async function openFromPerson(state, incoming) {
         // A late message with an older view proves nothing.
         const isNewer = mismatch?.to === to && view.own >= mismatch.view.own && view.other >= mismatch.view.other;
         if (isNewer) state.people.change(from, { mismatch: undefined, chainsDiffer: false });
+        // That device cannot upload what the server has lost.
+        const { restoredAtMs, lagging } = state.link;
+        const lags = incoming.place.atMs > restoredAtMs && view.own < (await state.chain(from)).entries.length;
+        if (lags && from !== own.user && !lagging.has(from)) {
+            lagging.add(from);
+            fetchKeys(state, from);
+        }
     } else if (!chainsDiffer && (!mismatch || state.mayRepeat(`mismatch ${from}`, 10 * second))) {
         state.people.change(from, { mismatch: { view, to } });
         // The missing entries may be new. Nothing is sent while the own chain is fetched, so that needs a reason.

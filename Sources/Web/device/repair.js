@@ -65,6 +65,7 @@ export function repair(state) {
         state.self.recovered && tries >= triesMax && Math.abs(nowMs - place.atMs) < copyLifetimeMs;
     // A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
     const canAsk = (/** @type {string} */ author) => !state.people.get(author)?.newIdentity
+        && !state.people.get(author)?.offered
         && !state.people.get(author)?.hasGoneBack && (state.contacts.get(author) || !state.link.fetching.has(author));
     const open = unread.all.filter((waiting) => !isAwaited(waiting))
         .filter(({ incoming: { place } }) => canAsk(place.author) || nowMs - place.atMs >= copyLifetimeMs);

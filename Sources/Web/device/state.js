@@ -3,6 +3,7 @@ import { newContact } from "../encryption/contact.js";
 import { Refused } from "../encryption/refused.js";
 import { Table } from "./table.js";
 
+/** @typedef {import("../encryption/chain.js").Chain} Chain */
 /** @typedef {import("../encryption/contact.js").Contact} Contact */
 /** @typedef {import("../history/entry.js").Place} Place */
 /** @typedef {import("../encryption/payload.js").View} View */
@@ -75,6 +76,8 @@ export const inParts = (items, size) =>
  * @property {string[]} [identities] Those that the contact has had, oldest first; absent until the identity changes.
  * @property {boolean} [hasGoneBack] The server has lost the last of them, and the user has not agreed to another one.
  * @property {number} [checkedAfterMs] The restore after which the server last answered for the account.
+ * @property {{ chain: Chain, undoesRemoval: boolean }} [offered] Another chain of this identity. It waits for the user.
+ * @property {bigint[]} [ended] The devices and codes whose removal is only in chains that were replaced.
  * @property {{ view: View, to: string }} [mismatch] A view that differs from ours.
  * @property {boolean} [chainsDiffer] The user was warned, and has not agreed yet.
  * @property {Record<string, number>} [answeredAtMs] By device.
@@ -142,6 +145,10 @@ export class Link {
     drainedAtMs;
     /** The accounts and groups that were requested, and whether the answer on its way may be too old. */
     fetching = /** @type {Map<string, boolean>} */ (new Map());
+    /** The chains that are read again from their start, as far as they have arrived. */
+    partial = /** @type {Map<string, Chain>} */ (new Map());
+    /** Contacts of whom a device has written without knowing the end of its own chain. */
+    lagging = /** @type {Set<string>} */ (new Set());
     /** The last answers, by account. */
     fetched = /** @type {Map<string, { atMs: number, prekeys: Map<bigint, Uint8Array> }>} */ (new Map());
     /** When to ask again, and how often that was necessary. */
@@ -267,7 +274,7 @@ export class State {
     /** @param {string} user */
     isBlocked(user) {
         const person = this.people.get(user);
-        return !!(person?.newIdentity || person?.chainsDiffer || person?.mismatch);
+        return !!(person?.newIdentity || person?.offered || person?.chainsDiffer || person?.mismatch);
     }
 
     /** @param {string} what A key of `link.times`. @param {number} spanMs */

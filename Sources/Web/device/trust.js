@@ -10,8 +10,8 @@ import { isRecoveryCode } from "../encryption/chain.js";
  * @property {boolean} [isCodeNew] Another device has made it, and the person has not read of that.
  * @property {string[]} newDevices Of these, the ones that the person has not looked at.
  * @property {string[]} verified
- * @property {Map<string, "newIdentity" | "goneBack" | "chainsDiffer" | "membersUnconfirmed" | "noKeys">} held Why
- *     messages wait, by conversation.
+ * @property {Map<string, "newIdentity" | "goneBack" | "forked" | "removalUndone" | "chainsDiffer"
+ *     | "membersUnconfirmed" | "noKeys">} held Why messages wait, by conversation.
  * @property {Map<string, string[]>} strangers People who were not added by a member, by group.
  * @property {Map<string, string[]>} unconfirmed The lists that the person is asked to agree to, by group.
  * @property {number[]} [lostMs] The time from the server's last restored backup to its restore.
@@ -32,6 +32,7 @@ export function trustOf({ user, self, contacts, people, groups, drafts, link }) 
     for (const { to, only, posted } of drafts.all) if (!only && !posted && link.keyless.has(to)) held.set(to, "noKeys");
     for (const [name, person] of people.entries) {
         if (person.newIdentity) held.set(name, person.hasGoneBack ? "goneBack" : "newIdentity");
+        else if (person.offered) held.set(name, person.offered.undoesRemoval ? "removalUndone" : "forked");
         else if (person.chainsDiffer) held.set(name, "chainsDiffer");
         else if (person.verified) verified.push(name);
     }

@@ -39,6 +39,12 @@ export async function emptyChain(user) {
 /** @param {Chain} chain */
 export const head = (chain) => chain.heads[chain.heads.length - 1];
 
+/** @param {Chain} chain @param {Chain} other @returns {boolean} Whether it begins with all entries of the other one. */
+export const continues = (chain, other) => isSame(chain.heads[other.entries.length] ?? [], head(other));
+
+/** @param {Uint8Array} entry */
+export const signerOf = (entry) => new Reader(entry.subarray(105)).u64();
+
 /**
  * Returns the longer chain.
  *

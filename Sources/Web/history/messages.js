@@ -100,11 +100,11 @@ export class Messages {
                 await this.#erase(name, erasedUpToMs);
                 return note({ event: "erased" });
             case "event":
-                if (content.event.event !== "newIdentity") return note(content.event);
+                if (!["newIdentity", "devicesReplaced"].includes(content.event.event)) return note(content.event);
                 // Somebody who is only in a group with this person has no conversation.
                 if (!name.startsWith("~") && !(await this.#store.has(name))) return undefined;
                 await note(content.event);
-                return this.#marks.takeNewIdentity(name, author);
+                return content.event.event === "newIdentity" ? this.#marks.takeNewIdentity(name, author) : undefined;
             case "call": {
                 if (name.startsWith("~")) return undefined;
                 await this.#store.signal(message);

@@ -7,6 +7,8 @@ import subprocess
 import time
 
 from harness import build
+from harness.http_client import request
+from operators.test_identities import OlderBackup
 
 from .review import review
 from .world import PASSWORD, Terminal, nodes, same, until
@@ -119,6 +121,8 @@ def test_lose_the_phone_and_keep_everything(world):
         jonas.say(f"Meanwhile in {chat}")
         jonas.tick(f"Meanwhile in {chat}", "Sent")
 
+    url = world.nodes[0].url
+    unlinked = request("POST", f"{url}/v1/sessions", {"name": mira.name, "password": PASSWORD}).ok().json()
     new = world.visit(mira.name, node=-1)
     review(new, "recovery-door", open_door)
     for typed, answer in (code[:-1], "typing error"), (new.page.evaluate(OTHER_CODE), "not the recovery code"):
@@ -131,6 +135,7 @@ def test_lose_the_phone_and_keep_everything(world):
     same(act(new, f"return (await Promise.all({files}.map(home.client.loadFile))).length", jonas.name), photos)
     print(f"  {count} messages and {photos} photos are back after {time.monotonic() - begun:.1f} s")
     new.push("Done")
+    same(request("GET", f"{url}/v1/me", token=unlinked["token"]).status, 401)
     for chat, named in (group, group), (jonas.name, mira.name):
         new.open_chat(chat)
         new.see(".msg", f"Meanwhile in {named}")
@@ -147,6 +152,32 @@ def test_lose_the_phone_and_keep_everything(world):
     patterns = [b"-e" + secret for secret in secrets]
     found = subprocess.run(["grep", "-rlsF", *patterns, *(node.folder for node in world.nodes)], capture_output=True)
     same(found.stdout, b"")
+
+
+def test_a_recovery_that_a_restore_has_lost_can_be_repeated(start_cluster, world_of):
+    world = world_of(start_cluster(1, slots=8))
+    mira, jonas = world.pair()
+    mira.tell(jonas, "Hello")
+    group = mira.make_group("Coop", jonas)
+    code = make_code(mira)
+    mira.page.close()
+
+    def recover_and_talk(when):
+        new = recover(world, mira.name, code)
+        for hers, his in (jonas.name, mira.name), (group, group):
+            new.open_chat(hers)
+            jonas.open_chat(his)
+            new.tell(jonas, f"Back {when}")
+            jonas.tell(new, f"Welcome {when}")
+        new.page.close()
+
+    point = OlderBackup(world.nodes)
+    recover_and_talk("once")
+    point.strike()
+    jonas.open_chat(mira.name)
+    jonas.see(".ask", "A removed device or an old recovery code is back")
+    recover_and_talk("again")
+    jonas.see(".log", "shows other devices of")
 
 
 def test_a_changed_and_an_older_backup_are_told(world):

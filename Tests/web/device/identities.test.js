@@ -48,3 +48,15 @@ test("identities: the lost identity of the latest backup counts", async () => {
         same(trustOf(state).held.get("erin"), "goneBack", `with ${contents.length} backups`);
     }
 });
+
+for (const [isVerified, invented] of [[true, 0], [false, 0], [true, 16]]) {
+    test(`identities: a glimpse of the lost one leaves the former known (${isVerified}, ${invented})`, async () => {
+        const [state, former, lost] = [await newState(), await newIdentity(), await newIdentity()];
+        if (isVerified) state.people.change("erin", { verified: toBase64(former.identity) });
+        takeLostIdentities(state, [lost]);
+        for (const shown of [former, lost]) await answer(state, shown);
+        for (let i = 0; i < invented; i++) await answer(state, await newIdentity());
+        await answer(state, former);
+        same(trustOf(state).held.get("erin"), "goneBack");
+    });
+}

@@ -46,8 +46,13 @@ extension RoostClient {
         UserName(user).flatMap { machine?.encryption.hasGoneBack($0) } ?? false
     }
 
-    /// The description of a notice, with the reason if the server has gone back to an earlier identity.
+    /// The description of a notice, with the reason if the server has gone back to another identity or other devices.
     public func explanation(of notice: Notice) -> String {
+        if case .devicesDiffer(let user) = notice, let name = UserName(user),
+            let undoesRemoval = machine?.encryption.forkUndoesRemoval(of: name)
+        {
+            return Notice.fork(of: user, isOwn: name == machine?.encryption.user, undoesRemoval: undoesRemoval)
+        }
         guard case .newIdentity(let user, needsTrust: true) = notice, hasGoneBack(user) else { return "\(notice)" }
         return "the server has gone back, and shows another identity of \(user): this may be the name's former holder"
             + ", or an identity that was ended. Messages wait until you trust it"

@@ -70,8 +70,7 @@ extension History {
 
     /// Shows a new identity in each conversation with its person. What they could not open so far is lost.
     package func receiveNewIdentity(of person: String, groups: [String], mayWrite: Bool) throws {
-        let isKnown = try !rows("SELECT 1 FROM conversation WHERE id = ?", [person]).isEmpty
-        for conversation in (isKnown ? [person] : []) + groups {
+        for conversation in try existingConversation(with: person) + groups {
             try run(
                 """
                 INSERT OR REPLACE INTO identity SELECT ?1, ?2, coalesce(max(id), 0) FROM (
@@ -85,5 +84,15 @@ extension History {
         }
         if mayWrite { try tellLifetime(to: person) }
         for group in groups { try tellLifetime(inGroup: group, hasAddedPeople: false) }
+    }
+
+    func receiveReplacedDevices(of person: String, groups: [String]) throws {
+        for conversation in try existingConversation(with: person) + groups {
+            try addLine(.unknown, note: .devicesReplaced, in: conversation, by: person)
+        }
+    }
+
+    private func existingConversation(with person: String) throws -> [String] {
+        try rows("SELECT 1 FROM conversation WHERE id = ?", [person]).isEmpty ? [] : [person]
     }
 }

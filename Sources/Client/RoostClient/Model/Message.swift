@@ -52,6 +52,8 @@ extension RoostClient {
         public struct Note: RawRepresentable, Hashable, Sendable {
             /// The author has a new identity. The body is `unknown`.
             public static let newIdentity = Note(rawValue: "newIdentity")
+            /// The server has lost changes of the author's devices, and its list counts now. The body is `unknown`.
+            public static let devicesReplaced: Note = Note(rawValue: "devicesReplaced")
             /// A message has left the nodes before this device got it. The body is `missing`.
             public static let expired = Note(rawValue: "expired")
             /// A restore of the server has brought the author back into the group. The body is `unknown`.
@@ -126,6 +128,8 @@ extension RoostClient {
             case .erased: "\(author) erased the conversation"
             case .groupChanged(let change): change.description
             case .unknown where note == .newIdentity: "\(author) has a new identity"
+            case .unknown where note == .devicesReplaced:
+                "the server has gone back, and shows other devices of \(author)"
             case .unknown where note == .memberReturned: "a restore of the server has brought \(author) back"
             case .unknown where note == .memberMissing: "a restore of the server has taken \(author) out"
             case .unknown where note == .backupOlder:

@@ -73,6 +73,15 @@ extension RoostClient {
             }
         }
 
+        /// Explains `devicesDiffer` if another chain waits for the person.
+        static func fork(of user: String, isOwn: Bool, undoesRemoval: Bool) -> String {
+            "the server has gone back, and shows other devices of \(user). "
+                + (undoesRemoval ? "A removed device or an old recovery code is back, or has changed the list. " : "")
+                + (isOwn
+                    ? "Trust them, then remove those that are not yours, and make a new recovery code"
+                    : "Messages wait until you trust them")
+        }
+
         /// Whether the notice is kept until it is dismissed. The others are repeated while their cause lasts.
         var isKept: Bool {
             switch self {

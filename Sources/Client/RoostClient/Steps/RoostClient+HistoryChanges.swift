@@ -83,6 +83,9 @@ extension RoostClient {
         let tell = step.history.tell
         switch notice {
         case .chainsDiffer(let user): try tell(.devicesDiffer(user: user.text))
+        case .chainReplaced(let user):
+            let groups: [Address] = machine?.encryption.groups(with: user) ?? []
+            try step.history.receiveReplacedDevices(of: user.text, groups: groups.map(\.text))
         case .newIdentity(let user, let mustAgree): try tell(.newIdentity(user: user.text, needsTrust: mustAgree))
         case .hasNoKeys(let user): try tell(.hasNoKeys(user: user.text))
         case .strangers(let group, let users): try tell(.strangers(group: group.text, users: users.map(\.text)))

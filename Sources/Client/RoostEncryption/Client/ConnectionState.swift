@@ -18,6 +18,9 @@ struct ConnectionState: Equatable, Sendable {
     var fetchAgain: Set<UserName> = []
     /// The accounts whose last request was only for the chain.
     var withoutPrekeys: Set<UserName> = []
+    var chains: ChainReader = ChainReader()
+    /// Contacts of whom a device has written without knowing the end of its own chain.
+    var lagging: Set<UserName> = []
     /// The last answers, by account.
     var fetched: [UserName: FetchedPrekeys] = [:]
     /// Accounts to ask again at a time: the last answer was an error, or lacked a new device's prekey.

@@ -94,9 +94,12 @@ struct PersonState: Equatable, Sendable {
     /// The id at which a group said that this person's keys may have changed; 0 once they are fetched.
     var keysChangedAt: UInt64 = 0
     var history = IdentityHistory()
+    var forks: ChainForks = ChainForks()
 
     var isVerified: Bool { verifiedIdentity != nil }
     var hasNewIdentity: Bool { newIdentity != nil }
     var awaitsAgreement: Bool { hasNewIdentity || history.hasGoneBack }
-    var isBlocked: Bool { hasNewIdentity || mismatch?.isReported == true }
+    /// Whether an identity or a chain waits for the user.
+    var isUndecided: Bool { awaitsAgreement || forks.offered != nil }
+    var isBlocked: Bool { hasNewIdentity || forks.offered != nil || mismatch?.isReported == true }
 }

@@ -66,6 +66,8 @@ extension EncryptedSession {
         /// The server withholds devices of a contact, or shows other ones to other people. Nothing is sent to the
         /// contact until the chains agree, or the person decides so.
         case chainsDiffer(UserName)
+        /// Another chain of a contact has replaced the stored one. It undoes no removal that this device has seen.
+        case chainReplaced(UserName)
         /// A contact has a new identity. If the old one was verified, or if the server has gone back, nothing is sent
         /// until the person agrees.
         case newIdentity(UserName, mustAgree: Bool)

@@ -6,6 +6,8 @@ public struct KeysAnswer: Equatable, Sendable {
     public let user: UserName
     /// The hash of the chain's first entry.
     public let identity: [UInt8]
+    /// The hash of its last entry; `nil` from nodes up to release 0.7.
+    public let head: [UInt8]?
     /// The number of entries in the chain.
     public let length: Int
     /// The number of the first entry in ``entries``.
@@ -17,10 +19,12 @@ public struct KeysAnswer: Equatable, Sendable {
 
     /// Creates an answer. Negative numbers count as 0.
     public init(
-        user: UserName, identity: [UInt8], length: Int, from: Int, entries: [[UInt8]], prekeys: [DeviceID: [UInt8]]
+        user: UserName, identity: [UInt8], length: Int, from: Int, entries: [[UInt8]], prekeys: [DeviceID: [UInt8]],
+        head: [UInt8]? = nil
     ) {
         self.user = user
         self.identity = identity
+        self.head = head
         self.length = max(0, length)
         self.from = max(0, from)
         self.entries = entries
@@ -54,7 +58,7 @@ extension EncryptedSession {
         }
         link.fetchAgain.remove(user)
         link.withoutPrekeys.remove(user)
-        ask(.fetchKeys(user, from: keys[user].chain.entries.count))
+        ask(.fetchKeys(user, from: link.chains.start(after: keys[user].chain)))
     }
 
     mutating func scheduleRefetch(_ user: UserName, at: WallTime) {
@@ -80,8 +84,8 @@ extension EncryptedSession {
             if holdsBack(identity, of: user) { return awaitAgreement(to: identity, of: user) }
             guard self.identity(of: user) ?? identity == identity else { return takeNewIdentity(identity, of: user) }
             if people[user]?.hasNewIdentity == true { changePerson(user) { $0.newIdentity = nil } }
-            // The chain was forgotten while the answer was on its way.
-            guard shown.from == 0 || !keys[user].chain.entries.isEmpty || !link.fetchAgain.contains(user) else {
+            // The chain was forgotten or replaced while the answer was on its way.
+            guard shown.from <= link.chains.start(after: keys[user].chain) || !link.fetchAgain.contains(user) else {
                 return fetchKeys(of: user)
             }
             append(shown, now: now, random: &random)
@@ -112,35 +116,24 @@ extension EncryptedSession {
     private mutating func append(_ answer: KeysAnswer, now: WallTime, random: inout some Randomness) {
         let user = answer.user
         let before = keys[user].chain
-        let known = before.entries.count
-        if user == self.user, answer.length < known { uploadChain(from: answer.length) }
         let mayBeShorter = user == self.user || link.agreed.contains(user)
-        let new = answer.entries.dropFirst(max(0, known - answer.from))
+        var isBehind: Bool = answer.length < before.entries.count
         do throws(Refused) {
-            guard answer.from <= known, answer.length >= known || mayBeShorter else {
-                throw Refused(.chain, "the server shows a shorter chain")
-            }
-            try keys.append(Array(new), to: user)
+            guard let shown = try link.chains.take(answer, known: before) else { return fetchKeys(of: user) }
+            if try take(shown, isEndExpected: user == self.user || !isBehind, now: now) { isBehind = false }
+            guard !isBehind || mayBeShorter else { throw Refused(.chain, "the server shows a shorter chain") }
         } catch {
             count(error.code)
             distrust(user)
             backOff(user, now: now)
             return openWaiting(from: user, now: now)
         }
-        let added = keys[user].chain.devices.filter { before.keys(of: $0.id) == nil }
-        if known > 0 {
-            for device in added {
-                link.learnedAt[Reader(user: user, device: device.id)] = now
-                if user == self.user, device.id != keys.own.device { tell(.deviceAdded(device.id)) }
-            }
-            if user == self.user, new.contains(where: { DeviceChain.isSigned($0, by: keys.own.device) }) {
-                announceChain(now: now)
-            }
-        }
-        let isComplete = new.isEmpty || keys[user].chain.entries.count >= answer.length
+        if user == self.user, isBehind { uploadChain(from: answer.length) }
+        let hasNews: Bool = !answer.entries.isEmpty && keys[user].chain.head != before.head
+        let isComplete: Bool = !hasNews || keys[user].chain.entries.count >= answer.length
         guard isComplete, link.fetchAgain.remove(user) == nil else { return fetchKeys(of: user) }
         if needsPrekeys(of: user) { takePrekeys(answer, now: now) }
-        if user == self.user, answer.length >= known {
+        if user == self.user, !isBehind {
             checkOwnChain()
             continueChange()
             comparePrekey(answer.prekeys[keys.own.device], now: now)
@@ -150,7 +143,61 @@ extension EncryptedSession {
         openWaiting(from: user, now: now)
     }
 
-    /// A chain that does not fit is never taken. The person decides whether to go on.
+    /// Takes the server's chain. Returns whether it is a fork: it has replaced the stored one, or waits for the person.
+    private mutating func take(_ shown: DeviceChain, isEndExpected: Bool, now: WallTime) throws(Refused) -> Bool {
+        let owner: UserName = shown.user
+        let known: DeviceChain = keys[owner].chain
+        let before: ChainForks = people[owner]?.forks ?? ChainForks()
+        var forks: ChainForks = before
+        let isExpected: Bool = isEndExpected && !link.lagging.contains(owner)
+        let verdict: ChainForks.Verdict = forks.judge(
+            shown, known: known, isVerified: isVerified(owner), isEndExpected: isExpected)
+        if forks != before { changePerson(owner) { $0.forks = forks } }
+        switch verdict {
+        case .keep: break
+        case .extend:
+            keys.extendChain(to: shown)
+            if !known.entries.isEmpty { noteDevices(since: known, now: now) }
+        case .replace:
+            replaceChain(by: shown, now: now)
+            if owner != user { tell(.chainReplaced(owner)) }
+        case .ask:
+            if forks != before { tell(.chainsDiffer(owner)) }
+            if owner != user { backOff(owner, now: now) }
+            let removals: [[UInt8]] = owner == user ? try forks.lostRemovals(known: known, by: keys.own) : []
+            guard !removals.isEmpty, link.uploadedFrom != shown.entries.count else { break }
+            link.uploadedFrom = shown.entries.count
+            ask(.appendEntries(removals, at: shown.entries.count))
+        }
+        return verdict == .replace || verdict == .ask
+    }
+
+    mutating func replaceChain(by chain: DeviceChain, now: WallTime) {
+        let known: DeviceChain = keys[chain.user].chain
+        changePerson(chain.user) { $0.forks.replace(known, by: chain) }
+        keys.replaceChain(by: chain)
+        link.fetched[chain.user] = nil
+        excuseOwnDevices(about: chain.user)
+        noteDevices(since: known, now: now)
+        // What the new devices have written is opened with the next answer.
+        for (index, waiting) in unread.enumerated()
+        where waiting.incoming.place.from == chain.user && !waiting.incoming.place.to.isGroup {
+            if known.keys(of: waiting.incoming.writer.device) == nil { unread[index].message = nil }
+            changes.insert(.unread(waiting.id))
+        }
+    }
+
+    private mutating func noteDevices(since before: DeviceChain, now: WallTime) {
+        let chain: DeviceChain = keys[before.user].chain
+        for device in chain.devices where !before.devices.contains(device) {
+            link.learnedAt[Reader(user: chain.user, device: device.id)] = now
+            if chain.user == user, device.id != keys.own.device { tell(.deviceAdded(device.id)) }
+        }
+        let signers: [DeviceID] = chain.entries.dropFirst(before.entries.count).map(DeviceChain.signer)
+        if chain.user == user, signers.contains(keys.own.device) || !chain.continues(before) { announceChain(now: now) }
+    }
+
+    /// A chain that breaks the rules is never taken. The person decides whether to go on.
     private mutating func distrust(_ user: UserName) {
         guard people[user]?.mismatch?.isReported != true else { return }
         let view = ChainView(of: keys[user].chain, keys[user].chain)
@@ -230,6 +277,7 @@ extension EncryptedSession {
 
     mutating func forgetIdentity(of user: UserName) {
         keys.forget(user)
+        link.chains.forget(user)
         link.groups.claims[user] = nil
         // A view of the old chain can never agree with the new one.
         if people[self.user]?.mismatch?.to == user { changePerson(self.user) { $0.mismatch = nil } }
@@ -250,6 +298,7 @@ extension EncryptedSession {
             $0.verifiedIdentity = nil
             $0.mismatch = nil
             $0.answeredAt = [:]
+            $0.forks = ChainForks()
         }
     }
 }

@@ -46,7 +46,7 @@ extension EncryptedSession {
     mutating func checkOwnChain() {
         let chain = keys.ownChain
         guard !isListed else { return }
-        guard chain.index(removing: keys.own.device) == nil else { return tell(.removed) }
+        guard chain.index(removing: keys.own.device) == nil, !isVerified(user) else { return tell(.removed) }
         let index = chain.keys(of: keys.own.device) == keys.own.keys ? chain.index(adding: keys.own.device) : nil
         if index != 0 {
             guard let code = linking?.code, let answer = linking?.answer else {

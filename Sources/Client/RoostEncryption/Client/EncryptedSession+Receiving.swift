@@ -188,6 +188,9 @@ extension EncryptedSession {
     private mutating func compare(_ opened: KeyStore.Opened, _ place: Incoming.Place, now: WallTime) {
         if opened.agreement == .same {
             if people[place.from]?.mismatch != nil { changePerson(place.from) { $0.mismatch = nil } }
+            // That device cannot upload what the server has lost.
+            let lags: Bool = place.sentAt > link.restoredAt && opened.view.own < keys[place.from].chain.entries.count
+            if lags, place.from != user, link.lagging.insert(place.from).inserted { fetchKeys(of: place.from) }
             return
         }
         guard people[place.from]?.mismatch?.isReported != true, let recipient = place.to.user else { return }
@@ -205,7 +208,8 @@ extension EncryptedSession {
     /// Decides about views that did not agree, as soon as both chains were fetched.
     mutating func recheckMismatches(about fetched: UserName, now: WallTime) {
         for (user, person) in people.sorted(by: { $0.key < $1.key }) {
-            guard let mismatch = person.mismatch, fetched == user || fetched == mismatch.to,
+            guard let mismatch = person.mismatch, person.forks.offered == nil,
+                fetched == user || fetched == mismatch.to,
                 [user, mismatch.to].allSatisfy({ !link.fetching.contains($0) && link.unanswered[$0] == nil })
             else { continue }
             if mismatch.view.compare(with: keys[user].chain, keys[mismatch.to].chain) == .same {

@@ -38,7 +38,7 @@ extension EncryptedSession {
     /// A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
     private func canAsk(for place: Incoming.Place, now: WallTime) -> Bool {
         let lacksChain: Bool = keys[place.from].chain.entries.isEmpty && isFetching(place.from)
-        return people[place.from]?.awaitsAgreement != true && !lacksChain
+        return people[place.from]?.isUndecided != true && !lacksChain
             || now.since(place.sentAt) >= SentCopy.lifetime
     }
 

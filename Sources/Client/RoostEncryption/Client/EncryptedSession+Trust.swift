@@ -64,10 +64,16 @@ extension EncryptedSession {
     /// Whether messages to somebody wait until the person agrees.
     public func isBlocked(_ user: UserName) -> Bool { people[user]?.isBlocked == true }
 
+    /// Whether the chain that waits for the person undoes a removal; `nil` if no chain of this account waits.
+    public func forkUndoesRemoval(of user: UserName) -> Bool? {
+        people[user]?.forks.offered.flatMap { people[user]?.forks.undoesRemoval($0, known: keys[user].chain) }
+    }
+
     /// The person wants to write to somebody in spite of a ``Notice/newIdentity(_:mustAgree:)`` or a
     /// ``Notice/chainsDiffer(_:)``.
     public mutating func agree(to user: UserName, now: WallTime, random: inout some Randomness) -> [Action] {
         acceptNewIdentity(of: user)
+        if let offered = people[user]?.forks.offered { replaceChain(by: offered, now: now) }
         changePerson(user) { $0.mismatch = nil }
         link.agreed.insert(user)
         fetchKeys(of: user)

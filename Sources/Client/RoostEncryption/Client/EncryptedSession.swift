@@ -112,7 +112,7 @@ public struct EncryptedSession: Equatable, Sendable {
         let waiting = unread.filter { $0.message == nil }.map(\.incoming.place.from)
         let mismatched = people.flatMap { user, person in person.mismatch.map { [user, $0.to] } ?? [] }
         // Drafts that wait for the person ask nothing, and the server may show another identity by now.
-        let held: [UserName] = people.filter { $0.value.awaitsAgreement }.map(\.key)
+        let held: [UserName] = people.filter { $0.value.isUndecided }.map(\.key)
         for user in Set([user] + waiting + mismatched + held).sorted() { fetchKeys(of: user) }
         continueLinking(now: now)
         pump(now: now, random: &random)

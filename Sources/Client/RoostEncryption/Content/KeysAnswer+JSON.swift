@@ -3,7 +3,7 @@ import RoostCore
 
 extension KeysAnswer: Decodable {
     private enum Field: CodingKey {
-        case user, identity, length, from, entries, prekeys
+        case user, identity, head, length, from, entries, prekeys
     }
 
     private struct DevicePrekey: Decodable {
@@ -25,6 +25,7 @@ extension KeysAnswer: Decodable {
             user: user, identity: Array(try fields.decode(Data.self, forKey: .identity)),
             length: try fields.decode(Int.self, forKey: .length),
             from: try fields.decodeIfPresent(Int.self, forKey: .from) ?? 0,
-            entries: try fields.decode([Data].self, forKey: .entries).map { Array($0) }, prekeys: prekeys)
+            entries: try fields.decode([Data].self, forKey: .entries).map { Array($0) }, prekeys: prekeys,
+            head: try fields.decodeIfPresent(Data.self, forKey: .head).map { Array($0) })
     }
 }

@@ -88,6 +88,15 @@ public struct DeviceChain: Equatable, Sendable {
         self = next
     }
 
+    func appending(_ entries: some Sequence<[UInt8]>) throws(Refused) -> DeviceChain {
+        var next: DeviceChain = self
+        try next.append(contentsOf: entries)
+        return next
+    }
+
+    /// Whether this chain begins with all entries of the other one.
+    func continues(_ other: DeviceChain) -> Bool { heads.dropFirst(other.entries.count).first == other.head }
+
     private mutating func apply(_ entry: Entry) throws(Refused) {
         switch entry.change {
         case DeviceChain.adds:
@@ -155,9 +164,9 @@ public struct DeviceChain: Equatable, Sendable {
         entries.firstIndex { $0[32..<41].elementsEqual([UInt8](joining: .u8(change), .u64(device))) }
     }
 
-    /// Whether a checked entry names this device as its signer.
-    static func isSigned(_ entry: [UInt8], by device: DeviceID) -> Bool {
-        entry[105..<113].elementsEqual([UInt8].u64(device))
+    /// The device that has signed a checked entry.
+    static func signer(of entry: [UInt8]) -> DeviceID {
+        DeviceID(entry[105..<113].reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
     }
 
     private struct Entry {

@@ -58,11 +58,27 @@ public struct KeyStore: Equatable, Sendable {
 
     /// Appends the entries that the server has beyond the known chain: all of them, or none.
     public mutating func append(_ entries: [[UInt8]], to user: UserName) throws(Refused) {
-        guard !entries.isEmpty else { return }
-        var contact = self[user]
-        try contact.chain.append(contentsOf: entries)
-        if contact.chain.removed.count > self[user].chain.removed.count { dropSenderKeys(sharedWith: user) }
-        self[user] = contact
+        extendChain(to: try self[user].chain.appending(entries))
+    }
+
+    /// Takes a chain that continues the stored one.
+    mutating func extendChain(to chain: DeviceChain) {
+        guard chain.head != self[chain.user].chain.head else { return }
+        if chain.removed.count > self[chain.user].chain.removed.count { dropSenderKeys(sharedWith: chain.user) }
+        self[chain.user].chain = chain
+    }
+
+    /// Takes another chain of the same identity. Only devices that both list with the same keys keep their secrets.
+    mutating func replaceChain(by chain: DeviceChain) {
+        let before: Contact = self[chain.user]
+        let kept: [DeviceID] = chain.devices.filter(before.chain.devices.contains).map(\.id)
+        self[chain.user] = Contact(chain: chain, sessions: before.sessions.filter { kept.contains($0.key) })
+        self[chain.user].forgetRemoved()
+        for writer in senderKeys.keys where writer.user == chain.user && !kept.contains(writer.device) {
+            self[writer] = SenderKeys()
+        }
+        dropSenderKeys(sharedWith: chain.user)
+        for group in groups.keys where chain.user == own.user { self[group]?.announced = 0 }
     }
 
     /// The devices of an account forward sender keys to new ones. So a device can have a key without being a holder.

@@ -25,6 +25,6 @@ extension DeviceChain {
     /// Whether a recovery code has added the device.
     func wasRecovered(_ device: DeviceID) -> Bool {
         guard let index = index(adding: device) else { return false }
-        return DeviceID(entries[index][105..<113].reduce(UInt64(0)) { $0 << 8 | UInt64($1) }).isRecoveryCode
+        return DeviceChain.signer(of: entries[index]).isRecoveryCode
     }
 }

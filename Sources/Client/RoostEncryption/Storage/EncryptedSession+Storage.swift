@@ -168,6 +168,7 @@ extension PersonState: StoredValue {
         talkedAt = try reader.readWallTime()
         keysChangedAt = try reader.readCounter()
         if reader.left > 0 { history = try reader.read() }
+        if reader.left > 0 { forks = try reader.read() }
     }
 
     func write(to writer: inout ByteWriter) {
@@ -182,7 +183,22 @@ extension PersonState: StoredValue {
         }
         writer.writeNumber(talkedAt)
         writer.writeCounter(keysChangedAt)
-        if history != IdentityHistory() { writer.write(history) }
+        if history != IdentityHistory() || forks != ChainForks() { writer.write(history) }
+        if forks != ChainForks() { writer.write(forks) }
+    }
+}
+
+extension ChainForks: StoredValue {
+    init(from reader: inout ByteReader) throws(ByteReaderError) {
+        var ended: [DeviceID] = []
+        for _ in 0..<(try reader.readCount(limit: DeviceChain.entriesMax)) { ended.append(try reader.readID()) }
+        self.init(ended: ended, offered: try reader.readOptional())
+    }
+
+    func write(to writer: inout ByteWriter) {
+        writer.writeCount(ended.count)
+        for device in ended { writer.writeFixed(device) }
+        writer.writeOptional(offered)
     }
 }
 

@@ -130,6 +130,8 @@ extension ChatSession {
         if let user = notice.awaitsTrust, await client.hasGoneBack(user) {
             note("Groups leave \(user) out meanwhile. Ask the person you mean, outside this chat, and compare:")
             note("/safety \(user). If it is the same number: /verify \(user)")
+        } else if let user = await client.user, notice == .devicesDiffer(user: user) {
+            note("to go on: /trust \(user). Then check your /devices")
         } else if let advice {
             note(advice)
         }

@@ -22,6 +22,8 @@ struct ListenCommand: AsyncParsableCommand {
                             notDelivered, when an own message or file is lost;
                             missed, for a message that never came here;
                             newIdentity, when somebody has new keys;
+                            devicesReplaced, when the server has gone back, and
+                            shows other devices of somebody;
                             memberReturned and memberMissing, when a restore
                             of the server has changed a group
               id            the number of the message on this device

@@ -63,7 +63,7 @@ extension World {
     mutating func check(_ notice: EncryptedSession.Notice, on device: Int) {
         let who = name(device)
         switch notice {
-        case .chainsDiffer, .membersDiffer, .newIdentity, .linkForged, .restoredFromBackup, .removed:
+        case .chainsDiffer, .chainReplaced, .membersDiffer, .newIdentity, .linkForged, .restoredFromBackup, .removed:
             if !ledger.isDisturbed, !devices[device].isDoomed { violate(.noFailure, "\(who) warns of \(notice)") }
         default: break
         }

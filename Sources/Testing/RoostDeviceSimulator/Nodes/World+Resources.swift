@@ -67,7 +67,7 @@ extension World {
         for device in keys.devices where loggedIn.contains(device.id) { prekeys[device.id] = device.prekey?.bytes }
         return KeysAnswer(
             user: user, identity: keys.identity, length: keys.length, from: from,
-            entries: keys.recent.dropFirst(from).map(\.bytes), prekeys: prekeys)
+            entries: keys.recent.dropFirst(from).map(\.bytes), prekeys: prekeys, head: keys.recent.last?.hash)
     }
 
     private mutating func loggedIn(_ user: UserName) throws(Failure) -> [DeviceID] {

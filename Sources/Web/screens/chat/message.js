@@ -29,6 +29,7 @@ import { richText } from "./rich-text.js";
  */
 const symbols = {
     lifetime: "timer", newIdentity: "key", chainsDiffer: "alert", membersDiffer: "alert", strangers: "alert",
+    devicesOffered: "alert", devicesReplaced: "key",
     gone: "trash", waiting: "clock", call: "call", videoCall: "call-video",
 };
 

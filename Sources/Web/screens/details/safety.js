@@ -79,6 +79,15 @@ export function drawHold(home, chat) {
                 + "holder, or an identity that was ended. Call or meet, and compare your safety number. Until you "
                 + "decide, messages wait and groups leave {name} out.", { name }),
             button(t("Compare"), () => compareSafetyNumber(home, chat), "btn main"));
+        case "forked":
+        case "removalUndone":
+            return question(t("The server has gone back, and shows other devices of {name}", { name }), [
+                hold === "forked" ? []
+                    : t("A removed device or an old recovery code is back, or has changed the list."),
+                chat !== home.user
+                    ? t("Ask outside this chat whether these devices are right. Messages wait until you decide.")
+                    : t("Go on, then remove the devices that are not yours, and make a new recovery code."),
+            ].flat().join(" "));
         case "chainsDiffer":
             return question(t("You and {name} see different devices", { name }),
                 t("The server hides a change, or has lost one. A "

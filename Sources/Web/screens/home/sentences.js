@@ -98,6 +98,8 @@ function eventSentence(home, { chat, author, note, event = { event: note }, atMs
                     { name: author, date: fullDate(releasedAtMs) })
                 : t("{name} began with a new identity, so the safety number has changed", { name });
         }
+        case "devicesOffered":
+        case "devicesReplaced": return t("The server has gone back, and shows other devices of {name}", { name });
         case "chainsDiffer": return t("The server shows you and {name} different devices", { name });
         case "backupOlder":
             return t("The backup is older than your last message to {name}. The server has given you an older one, or "

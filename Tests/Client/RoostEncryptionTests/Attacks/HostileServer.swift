@@ -177,7 +177,7 @@ final class HostileServer {
         .keys(
             KeysAnswer(
                 user: chain.user, identity: chain.identity ?? [], length: chain.entries.count, from: from,
-                entries: Array(chain.entries.dropFirst(from)), prekeys: prekeys))
+                entries: Array(chain.entries.dropFirst(from).prefix(64)), prekeys: prekeys, head: chain.head))
     }
 
     private func answer(_ request: EncryptedSession.Request, of device: Device) throws -> EncryptedSession.Answer {

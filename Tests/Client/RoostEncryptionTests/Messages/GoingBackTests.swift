@@ -119,6 +119,27 @@ import Testing
         try expectWaitUntilAgreed(on: tablet)
     }
 
+    @Test(arguments: [(true, 0), (false, 0), (true, 16)])
+    func `a glimpse of the lost identity does not make the former one new`(isVerified: Bool, invented: Int) throws {
+        let tablet: Device = try server.link(by: alice)
+        try write(.text("to the first"), from: tablet)
+        if isVerified { try server.pass(to: tablet) { session, _, _ in session.verify(erin) } }
+        let lost: Device = try beginIdentity()
+        try server.pass(to: alice) { session, _, _ in session.refreshKeys(of: erin) }
+        try goBack()
+        try server.restart(alice)
+        try #require(tablet.session.hasGoneBack(erin))
+        server.chains[erin] = lost.session.keys.ownChain
+        try server.restart(tablet)
+        for _ in 0..<invented {
+            try beginIdentity()
+            try server.restart(tablet)
+        }
+        try goBack()
+        try write(secret, from: tablet)
+        #expect(tablet.session.hasGoneBack(erin) && !former.shown.contains(secret))
+    }
+
     @Test func `a device that is linked later waits too`() throws {
         try beginIdentity()
         try write(.text("to the second"), from: alice)

@@ -19,6 +19,8 @@ struct KeyResources: ClientFeature {
 
         let user: String
         let identity: Data
+        /// The hash of the last stored entry. It shows a client whose chain continues differently.
+        let head: Data?
         /// The number of entries of the whole chain.
         let length: Int
         /// The number of the first entry below.
@@ -92,8 +94,8 @@ struct KeyResources: ClientFeature {
             length = from
         }
         return Keys(
-            user: name.text, identity: Data(published.identity), length: length, from: from,
-            entries: entries.map { Data($0.bytes) },
+            user: name.text, identity: Data(published.identity), head: published.recent.last.map { Data($0.hash) },
+            length: length, from: from, entries: entries.map { Data($0.bytes) },
             prekeys: isComplete ? KeyResources.prekeys(published, account?.devices ?? []) : nil,
             deleted: account == nil ? true : nil)
     }
