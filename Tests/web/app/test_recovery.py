@@ -167,6 +167,10 @@ def test_a_recovery_that_a_restore_has_lost_can_be_repeated(start_cluster, world
         for hers, his in (jonas.name, mira.name), (group, group):
             new.open_chat(hers)
             jonas.open_chat(his)
+            if (hers, when) == (group, "again"):
+                # Her backup has the list from before the restore.
+                new.see(".ask", "Are these the right people?")
+                new.push("Go on anyway")
             new.tell(jonas, f"Back {when}")
             jonas.tell(new, f"Welcome {when}")
         new.page.close()
