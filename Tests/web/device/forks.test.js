@@ -34,7 +34,7 @@ async function chainOf(steps) {
     return chain;
 }
 
-/** Answers like a restored node, with two entries at a time. @param {State} state @param {any} chain */
+/** @param {State} state @param {any} chain A restored node shows it, two entries at a time. */
 async function show(state, chain) {
     for (let requests = 0; requests < 10; requests++) {
         const from = knownEntries(state, "bob");
