@@ -1,5 +1,4 @@
 import { forgetAccount, keepAccount, loadAccount, retireAccount } from "../account/account.js";
-import { returnFromProvider } from "../account/sign-on.js";
 import { ask, toast } from "../elements/dialogs.js";
 import { button } from "../elements/parts.js";
 import { forgetFiles } from "../files/file-cache.js";
@@ -81,8 +80,8 @@ export async function start() {
 }
 
 /** @param {URLSearchParams} answer @param {Account} [account] */
-function finishSignOn(answer, account) {
-    const login = returnFromProvider(answer);
+async function finishSignOn(answer, account) {
+    const login = (await import("../account/sign-on.js")).returnFromProvider(answer);
     if (login) return account?.token ? location.reload() : showGate("name", enter, { login });
     showNotice({
         title: t("This login began elsewhere"),
