@@ -29,10 +29,10 @@ class Story:
     def chat(self, device, registers=False):
         return ready(Chat(self.roost, self.folder / device, "bob", self.node, registers))
 
-    def recovery(self, device, *words, typed="", code=0):
+    def recovery(self, device, *words, typed=""):
         variables = {**os.environ, "XDG_STATE_HOME": str(self.folder / device / "bob")}
         login = ["--user", "bob", "--password", "correct horse", "--node", self.node.url]
-        return run(self.roost, "recovery", *words, *login, env=variables, input=typed, code=code)
+        return run(self.roost, "recovery", *words, *login, env=variables, input=typed)
 
     def recover(self, device, *options):
         self.recovery(device, "use", *options, typed=self.code)
@@ -57,8 +57,6 @@ def test_a_recovery_that_was_lost_can_be_repeated(story, loss, options):
     with story.recover("second", *options) as bob:
         story.talk(bob, "in the lost time")
     point.strike()
-    # The device learns here that its login is lost.
-    story.recovery("second", "save", code=1)
     with story.recover("second", *options) as bob:
         # His backup has the list from before the loss.
         bob.prints("nobody has confirmed the members")

@@ -83,7 +83,18 @@ struct RecoveryCommand: AsyncParsableCommand {
             }
             var login: Options = options
             login.client.password = password
-            try await login.run { client in
+            try await ChatFailure.escaping {
+                do {
+                    try await recover(with: code, login: login)
+                } catch RoostClient.Failure.notLoggedIn {
+                    // A device learns only when it connects that its login has ended. Now it logs in again.
+                    try await recover(with: code, login: login)
+                }
+            }
+        }
+
+        private func recover(with code: String, login: Options) async throws {
+            try await login.client.serve(login.user) { client, _ in
                 do {
                     print(
                         try await client.recover(
