@@ -6,10 +6,10 @@ import time
 PATIENCE = 120
 
 
-def wait_for(what, condition, pause=0.05):
+def wait_for(what, condition, pause=0.05, seconds=PATIENCE):
     """Waits until the condition returns something true, and returns that."""
-    deadline = time.monotonic() + PATIENCE
+    deadline = time.monotonic() + seconds
     while not (found := condition()):
-        assert time.monotonic() < deadline, f"not within {PATIENCE} s: {what}"
+        assert time.monotonic() < deadline, f"not within {seconds} s: {what}"
         time.sleep(pause)
     return found

@@ -19,6 +19,8 @@ WARNINGS = re.compile(
 class Terminal:
     """`device` is a user's name, or that and a dash and more. A chat is a user's name or a group's id."""
 
+    patience: float = PATIENCE
+
     def __init__(self, stage: Stage, device: str, *options: str) -> None:
         self.stage, self.device, self.user = stage, device, device.split("-")[0]
         self.output = stage.folder / f"{device}.txt"
@@ -41,7 +43,7 @@ class Terminal:
 
     def wait_for(self, what: str, search: Callable[[], re.Match[str] | None], pause: float) -> re.Match[str]:
         try:
-            return wait_for(what, search, pause)
+            return wait_for(what, search, pause, self.patience)
         except AssertionError as error:
             end = self.printed()[-3000:]
             raise AssertionError(f"{error}. The terminal of {self.device} ends with:\n{end}") from None

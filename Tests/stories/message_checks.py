@@ -1,0 +1,89 @@
+"""The promises about messages. Each check yields what is not true yet of the devices' histories."""
+
+from .model import Group
+from .world import Finding
+
+TOLD = "✗", "expired"
+
+
+def mark(world, message):
+    line = world.devices[message.device].line(message.text)
+    return line and line.mark
+
+
+def devices_ever(world, account):
+    return [world.devices[time] for time, owner in world.model.device_owners.items() if owner is account]
+
+
+def has_shown(world, account, message):
+    return any(device.line(message.text) for device in devices_ever(world, account))
+
+
+def is_watched(world, message):
+    """Whether its marks can still change before its author's eyes."""
+    return world.devices[message.device] in world.connected()
+
+
+def kind_of(message):
+    return "a group's message" if isinstance(message.chat, Group) else "a message"
+
+
+def arrivals(world):
+    """What must happen before the next step. That keeps stories repeatable."""
+    model, connected = world.model, world.connected()
+    for device in connected:
+        if not device.is_connected():
+            yield Finding("a device connects", device.name)
+    for message in model.messages:
+        is_new = message.time == model.now - 1
+        # A sender may need the keys of all readers.
+        if not (message.due or is_new) or model.silent in [each.home for each in (message.chat, *message.allowed)]:
+            continue
+        state = mark(world, message)
+        if state in (None, "…"):
+            if is_watched(world, message):
+                yield Finding(f"{kind_of(message)} is sent", message.text)
+            continue
+        for reader, times in message.due.items():
+            # Only a new message must arrive in any case: everybody can talk.
+            if reader in message.at_risk or (state in TOLD and not is_new):
+                continue
+            for device in [world.devices[time] for time in times]:
+                if device in connected and not device.line(message.text):
+                    verb = "can be read" if state in TOLD else "arrives"
+                    yield Finding(f"{kind_of(message)} {verb}", f"{device.name} lacks {message.text} {state}")
+
+
+def ticks(world):
+    for message in world.model.messages:
+        if not is_watched(world, message):
+            continue
+        state, sender = mark(world, message), world.devices[message.device]
+        if state == "✓✓" and not isinstance(message.chat, Group) and not has_shown(world, message.chat, message):
+            yield Finding("no tick of a message is false", message.text)
+        for reader in message.due:
+            if state in TOLD or has_shown(world, reader, message):
+                continue
+            detail = f"{reader.name} lacks {message.text} {state}"
+            if state == "✓✓" and isinstance(message.chat, Group) and reader in message.chat.members:
+                yield Finding("no tick of a group's message is false", detail)
+            if reader not in message.at_risk:
+                yield Finding(f"the sender of {kind_of(message)} is told of its loss", detail)
+            elif "restored from a backup" not in sender.output().partition(message.text)[2]:
+                yield Finding("a sender is told of the restore that lost a message", detail)
+
+
+def histories(world):
+    messages = {message.text: message for message in world.model.messages}
+    for time, account in world.model.device_owners.items():
+        device, latest = world.devices[time], {}
+        shown = [messages[line.text] for line in device.lines if line.text in messages]
+        for message in shown:
+            detail, stream = f"{device.name} shows {message.text}", (message.device, message.chat)
+            if shown.count(message) > 1:
+                yield Finding("a message is shown once", detail)
+            if message.time < latest.get(stream, 0):
+                yield Finding("messages are shown in order", detail)
+            if account not in message.allowed:
+                yield Finding("only its readers get a message", detail)
+            latest[stream] = message.time

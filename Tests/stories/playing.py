@@ -1,0 +1,146 @@
+"""Plays a story with real programs, and checks the promises."""
+
+import contextlib
+import dataclasses
+import os
+import shutil
+import subprocess
+import time
+
+from harness.waiting import PATIENCE
+
+from . import access_checks, message_checks
+from .model import NAMES
+from .step import Declined
+from .steps.accounts import Enable
+from .steps.devices import NewIdentity, UseCode
+from .steps.operating import EndCut
+from .steps.talking import ComeOnline, WriteToAll
+from .world import Finding, World
+
+# It breaks only together with another rule.
+STATUS_RULE = "status is not content while something is stuck"
+
+
+@dataclasses.dataclass
+class Outcome:
+    findings: list
+    # The steps that were begun, and the kinds and subjects of those that were done.
+    begun: list = dataclasses.field(default_factory=list)
+    trail: list = dataclasses.field(default_factory=list)
+
+    def rules(self):
+        """Each broken rule, with its first detail."""
+        return {rule: next(each.detail for each in self.findings if each.rule == rule) for rule, _ in self.findings}
+
+
+class Stuck(Exception):
+    """The model no longer describes the service, so the story ends."""
+
+
+def first_release(roost, story):
+    kinds = [step.kind for step in story]
+    if "upgrade" not in kinds:
+        return [roost]
+    if older := os.environ.get("TESTED_OLDER_NODE"):
+        return [older]
+    # Regions need cluster version 9.
+    return [roost] if "link_region" in kinds[:kinds.index("upgrade")] else [roost, "--pretend-versions", "6,8"]
+
+
+@contextlib.contextmanager
+def promising(world, rule):
+    try:
+        yield
+    except (AssertionError, OSError, subprocess.TimeoutExpired) as error:
+        world.findings.append(Finding(rule, str(error)))
+        raise Stuck from error
+
+
+def settle(world, check):
+    """Waits until the check finds nothing. Returns whether that happened."""
+    deadline, pause = time.monotonic() + world.patience, 0.01
+    while True:
+        with promising(world, "a device goes on"):
+            world.arrange_devices()
+            for device in world.connected():
+                device.follow_advice()
+                device.look()
+        if not (findings := list(check(world))):
+            return True
+        if time.monotonic() > deadline:
+            world.findings += findings
+            return False
+        time.sleep(pause := min(2 * pause, 0.2))
+
+
+def take(world, step):
+    """Returns whether the step was done. One that was declined can make later ones impossible."""
+    if not step.is_possible(world.model):
+        return False
+    try:
+        with promising(world, f"{step.kind} works"):
+            step.perform(world)
+    except Declined:
+        world.model.now += 1
+        is_done = False
+    else:
+        step.advance(world.model)
+        is_done = True
+    if not settle(world, message_checks.arrivals):
+        if all(site.is_content() for site in world.serving()):
+            world.findings.append(Finding(STATUS_RULE, world.findings[-1].detail))
+        raise Stuck
+    return is_done
+
+
+def check(world, promise):
+    with contextlib.suppress(Stuck), promising(world, f"the check of {promise.__name__} gets its answers"):
+        promise(world)
+
+
+def conclude(world):
+    """Everybody comes back as the manual says, and writes to everybody."""
+    take(world, EndCut())
+    check(world, access_checks.disabled_people)
+    for name in NAMES:
+        take(world, Enable(name))
+        take(world, ComeOnline(name))
+        for way_back in UseCode(name), NewIdentity(name):
+            if not world.model.is_present(name):
+                take(world, way_back)
+    with contextlib.suppress(Stuck):
+        for name in NAMES:
+            take(world, WriteToAll(name))
+        settle(world, message_checks.ticks)
+    for promise in access_checks.ALL:
+        check(world, promise)
+
+
+def keep_logs(world, folder):
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
+    for device in world.devices.values():
+        (folder / f"{device.name}.txt").write_text(device.output())
+    for region, site in world.sites.items():
+        for number, node in enumerate(site.arguments):
+            shutil.copy(node.folder / "log", folder / f"{region}-{number}.log")
+
+
+def play(roost, story, patience=PATIENCE, logs=None):
+    """After a failure, the folder `logs` gets what the nodes and the chats have printed."""
+    with World(roost, first_release(roost, story), patience) as world:
+        outcome = Outcome(world.findings)
+        world.begin()
+        with contextlib.suppress(Stuck):
+            for step in story:
+                if step.is_possible(world.model):
+                    subjects = step.subjects(world.model)
+                    outcome.begun.append(step)
+                    if take(world, step):
+                        outcome.trail.append((step.kind, subjects))
+            conclude(world)
+        world.findings += message_checks.histories(world)
+        if world.findings and logs:
+            keep_logs(world, logs)
+        return outcome

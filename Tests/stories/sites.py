@@ -1,0 +1,82 @@
+"""The real nodes of one region."""
+
+import functools
+import signal
+import tempfile
+
+from harness import nodes
+from harness.operating import finish
+from operators.restoring.case import OPTIONS
+from released.requesting import data_of
+
+SETTINGS = [*OPTIONS, "--no-web", "--logins-per-minute", "0"]
+
+
+@functools.cache
+def trust_in_clock(program):
+    """The options with which a node believes at once that weeks have passed. Release 0.7 needs none."""
+    flag = "--clock-jump-wait-seconds"
+    return [flag, "0"] if flag in finish(program, "node", "--help").stdout else []
+
+
+class Site:
+    def __init__(self, world, port):
+        self.world, self.port = world, port
+        self.nodes, self.old_nodes = [], []
+        self.arguments = {}
+        self.backups = None
+
+    @property
+    def node(self):
+        """People and operators use this one. It stays when the cluster shrinks."""
+        return self.nodes[0]
+
+    def create(self):
+        self.backups = tempfile.mkdtemp(dir=self.world.folder)
+        self.replace_nodes()
+        self.operate("init", "--expect", 1, "--slots", 8)
+        self.node.wait_until_ready()
+
+    def replace_nodes(self):
+        """Leaves one node with an empty disk."""
+        self.stop()
+        self.nodes, self.old_nodes = [], self.nodes[1:]
+        self.add_node()
+
+    def add_node(self):
+        folder, seed = tempfile.mkdtemp(dir=self.world.folder), f"127.0.0.1:{self.port + 1}"
+        settings = [*SETTINGS, "--cluster-key", str(self.world.key)]
+        node = nodes.Node(self.world.roost, folder, len(self.nodes), self.port, seed, settings)
+        self.arguments[node] = node.command[1:]
+        self.world.callback(node.kill)
+        self.nodes.append(node)
+        self.start(node)
+
+    def start(self, node):
+        """With today's clock and release."""
+        program, *options = self.world.release
+        node.command = [*self.world.clock_words, program, *self.arguments[node], *options, *trust_in_clock(program)]
+        node.start()
+        node.wait_until_ready("/livez")
+
+    def stop(self):
+        for node in self.nodes:
+            node.kill()
+
+    def restart(self):
+        for node in self.nodes:
+            node.kill(signal.SIGTERM)
+            self.start(node)
+            node.wait_until_ready("/readyz?caught-up")
+
+    def attempt(self, *words, code=None, **options):
+        command = [*self.world.clock_words, self.world.release[0], *words, "--data", data_of(self.node)]
+        return finish(*command, code=code, **options)
+
+    def operate(self, *words, **options):
+        """All that a command prints. It must succeed."""
+        result = self.attempt(*words, code=0, **options)
+        return result.stdout + result.stderr
+
+    def is_content(self):
+        return self.attempt("status", "--check").returncode == 0

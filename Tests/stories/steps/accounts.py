@@ -1,0 +1,174 @@
+"""Accounts begin, move and end."""
+
+import json
+
+from harness.http_client import Refusal, request
+from harness.operating import admin_request
+
+from ..model import Account, password
+from ..step import Declined, Step
+
+
+class SignUp(Step):
+    """With the region's invitation if it has one. Otherwise, where one is needed, the operator adds the account."""
+
+    name: str
+    region: str
+    weight = 5
+    needs = "delete", "release"
+
+    def allowed(self, model):
+        return model.serves(self.region) and model.state(self.name) in ("free", "released", "lost")
+
+    def home(self, model):
+        """A released name begins again in its last home."""
+        return model.holder(self.name).home if model.state(self.name) == "released" else self.region
+
+    def urge(self, model):
+        return 1 if any(account.exists and account.home == self.region for account in model.accounts) else 3
+
+    def perform(self, world):
+        region, site = world.model.regions[self.region], world.sites[self.region]
+        body = {"name": self.name, "password": password(world.model.now)}
+        if region.open("invitation"):
+            body["invitation"] = world.result(region, "invitation")["code"]
+        try:
+            if region.is_open or "invitation" in body:
+                request("POST", f"{site.node.url}/v1/users", body).ok()
+            else:
+                admin_request(site.node, "/admin/v1/users", body)
+        except Refusal as refusal:
+            # A lost name may stay closed.
+            if world.model.state(self.name) == "lost" and refusal.status in (409, 503):
+                region.forget("invitation")
+                raise Declined from None
+            raise
+        device = world.new_device(self.name)
+        device.start(self.home(world.model), "--password", body["password"])
+        device.ask("/devices", answer="(?<!not linked), this device")
+
+    def note(self, model):
+        account = Account(name=self.name, born=model.now, home=self.home(model))
+        account.renew("password", model.now)
+        model.add_device(account)
+        model.accounts.append(account)
+        model.regions[self.region].end("invitation")
+
+
+class Invite(Step):
+    """Revokes the region's open invitation, and makes a new one."""
+
+    region: str
+
+    def allowed(self, model):
+        return model.serves(self.region)
+
+    def perform(self, world):
+        site = world.sites[self.region]
+        for _, time in world.model.regions[self.region].open("invitation"):
+            site.operate("invite", "revoke", world.results[time]["id"])
+        world.keep(json.loads(site.attempt("invite", "--json", code=0).stdout))
+
+    def note(self, model):
+        model.regions[self.region].renew("invitation", model.now)
+
+
+class SwitchSignUp(Invite):
+    """Between the modes `open` and `invitation`."""
+
+    def perform(self, world):
+        mode = "invitation" if world.model.regions[self.region].is_open else "open"
+        world.sites[self.region].operate("sign-up", mode)
+
+    def note(self, model):
+        model.regions[self.region].is_open ^= True
+
+
+class Disable(Step):
+    name: str
+
+    def allowed(self, model):
+        return model.is_active(self.name)
+
+    def perform(self, world):
+        world.home(self.name).operate("user", "disable", self.name)
+        expect_chats_to_end(world, self.name)
+
+    def note(self, model):
+        model.holder(self.name).state = "disabled"
+
+
+class Enable(Step):
+    name: str
+    needs = ("disable",)
+
+    def allowed(self, model):
+        return model.state(self.name) == "disabled"
+
+    def perform(self, world):
+        world.home(self.name).operate("user", "enable", self.name)
+
+    def note(self, model):
+        model.holder(self.name).state = "active"
+
+
+class Delete(Step):
+    name: str
+
+    def allowed(self, model):
+        return model.exists(self.name)
+
+    def perform(self, world):
+        world.home(self.name).operate("user", "delete", self.name, "--yes")
+        expect_chats_to_end(world, self.name)
+
+    def note(self, model):
+        account = model.holder(self.name)
+        account.state = "deleted"
+        account.end_logins()
+        account.end("password", "code", "file")
+        for group in model.groups.values():
+            group.unseat(account)
+        for message in model.messages:
+            if message.author is account:
+                model.files.pop(message.time, None)
+            # A group learns only that the account has left.
+            if message.chat is not account:
+                message.due.pop(account, None)
+
+
+class Release(Step):
+    name: str
+    needs = ("delete",)
+
+    def allowed(self, model):
+        return model.state(self.name) == "deleted"
+
+    def perform(self, world):
+        world.home(self.name).operate("user", "release", self.name, "--yes")
+
+    def note(self, model):
+        model.holder(self.name).state = "released"
+
+
+class Move(Step):
+    name: str
+    region: str
+    weight = 4
+    needs = ("link_region",)
+
+    def allowed(self, model):
+        return model.exists(self.name) and model.serves(self.region) and model.holder(self.name).home != self.region
+
+    def perform(self, world):
+        world.home(self.name).operate("user", "move", self.name, "--region", self.region)
+
+    def note(self, model):
+        account = model.holder(self.name)
+        account.former_homes.add(account.home)
+        account.home = self.region
+
+
+def expect_chats_to_end(world, name):
+    chats = [device.terminal.process for device in world.devices_of(world.model.holder(name)) if device.terminal]
+    world.wait_for(f"the chats of {name} end", lambda: all(chat.poll() is not None for chat in chats))

@@ -1,0 +1,188 @@
+"""People link and lose devices, use recovery codes, and change passwords."""
+
+import json
+
+from ..model import password
+from ..step import Step
+
+
+def log_in_anew(world, name):
+    """Returns a new device, and the command that links it."""
+    account, device = world.model.holder(name), world.new_device(name)
+    device.start(account.home, "--password", account.password)
+    return device, device.terminal.see(r"(/add-device .*)\n")[1]
+
+
+def lose_all(world, name):
+    for device in world.devices_of(world.model.holder(name)):
+        device.stop()
+
+
+def recovery(world, name, verb):
+    account, device = world.model.holder(name), world.device(name)
+    return device.run(account.home, "recovery", verb, "--password", account.password).stdout
+
+
+def has_code(model, name):
+    return model.is_active(name) and model.holder(name).open("code")
+
+
+class LinkDevice(Step):
+    name: str
+
+    def allowed(self, model):
+        return model.is_present(self.name) and len(model.holder(self.name).devices) == 1
+
+    def perform(self, world):
+        device, command = log_in_anew(world, self.name)
+        world.device(self.name).ask(command, answer=r"device \d+ is linked")
+        device.terminal.see("this device is linked")
+
+    def note(self, model):
+        model.add_device(model.holder(self.name))
+
+
+class LoseDevice(Step):
+    """The older one. If the person has another, that removes it."""
+
+    name: str
+
+    def allowed(self, model):
+        return model.is_present(self.name)
+
+    def perform(self, world):
+        account = world.model.holder(self.name)
+        lost, *others = world.devices_of(account)
+        number = lost.ask("/devices", answer=r"\* (\d+): .*this device")[1]
+        lost.stop()
+        for other in others:
+            other.ask(f"/remove-device {number}", account.password, answer="is removed")
+
+    def note(self, model):
+        account = model.holder(self.name)
+        lost = account.devices.pop(0)
+        account.grants["device", lost] = not account.devices
+
+
+class NewIdentity(Step):
+    """After the loss of all devices."""
+
+    name: str
+
+    def allowed(self, model):
+        return model.is_active(self.name)
+
+    def perform(self, world):
+        lose_all(world, self.name)
+        device, _ = log_in_anew(world, self.name)
+        device.ask("/new-identity", world.model.holder(self.name).password, answer="you have a new identity")
+
+    def note(self, model):
+        account = model.holder(self.name)
+        account.end_logins()
+        account.end("code")
+        model.add_device(account)
+
+
+class SaveChats(Step):
+    name: str
+    needs = ("make_code",)
+    verb = "save"
+
+    def allowed(self, model):
+        return model.is_present(self.name) and has_code(model, self.name)
+
+    def perform(self, world):
+        lines = world.device(self.name).lines
+        world.saved_chats[world.model.now] = {line.text for line in lines if line.mark in (None, "✓", "✓✓")}
+        world.keep(recovery(world, self.name, self.verb))
+
+    def note(self, model):
+        model.holder(self.name).saved = model.now
+
+
+class MakeCode(SaveChats):
+    needs = ()
+    verb = "new"
+
+    def allowed(self, model):
+        return model.is_present(self.name)
+
+    def note(self, model):
+        super().note(model)
+        model.holder(self.name).renew("code", model.now)
+
+
+class EndCode(SaveChats):
+    def perform(self, world):
+        recovery(world, self.name, "off")
+
+    def note(self, model):
+        model.holder(self.name).end("code")
+
+
+class UseCode(Step):
+    """After the loss of all devices."""
+
+    name: str
+    weight = 4
+    needs = ("make_code",)
+
+    def allowed(self, model):
+        return has_code(model, self.name)
+
+    def perform(self, world):
+        lose_all(world, self.name)
+        account, device = world.model.holder(self.name), world.new_device(self.name)
+        options = ["--password", password(world.model.now), "--remove-others", *["--skip-damage"] * (not account.saved)]
+        device.run(account.home, "recovery", "use", *options, input=world.result(account, "code"))
+        device.start(account.home)
+        device.look()
+        missing = sorted(text for text in world.saved_chats.get(account.saved, []) if not device.line(text))
+        world.expect(not missing, "saved chats come back", f"{device.name} lacks {missing}")
+
+    def note(self, model):
+        account = model.holder(self.name)
+        account.end_logins()
+        account.renew("password", model.now)
+        model.add_device(account)
+
+
+class ChangePassword(Step):
+    name: str
+    works_in_a_cut = True
+
+    def allowed(self, model):
+        return model.is_active(self.name)
+
+    def perform(self, world):
+        body = {"password": world.model.holder(self.name).password, "newPassword": password(world.model.now)}
+        with world.session(self.name) as token:
+            world.route(world.home(self.name), "PUT /v1/me/password", body, token).ok()
+
+    def note(self, model):
+        model.holder(self.name).renew("password", model.now)
+
+
+class ResetPassword(ChangePassword):
+    def perform(self, world):
+        site = world.home(self.name)
+        code = json.loads(site.attempt("user", "reset-password", self.name, "--json", code=0).stdout)["code"]
+        world.route(site, "POST /v1/password-reset", {"code": code, "password": password(world.model.now)}).ok()
+        world.keep(code)
+
+    def note(self, model):
+        super().note(model)
+        model.holder(self.name).grants["reset link", model.now] = False
+
+
+class RenewToken(ChangePassword):
+    """A program of the person logs out, if it was logged in, and logs in."""
+
+    def perform(self, world):
+        for _, time in world.model.holder(self.name).open("token"):
+            world.route(world.home(self.name), "DELETE /v1/sessions", token=world.results[time]).ok()
+        world.keep(world.log_in(self.name))
+
+    def note(self, model):
+        model.holder(self.name).renew("token", model.now)

@@ -1,0 +1,185 @@
+"""People write, send files, block, report, and come and go."""
+
+import hashlib
+import itertools
+
+from harness import nodes
+from operators.restoring.case import upload
+
+from ..step import Declined, Step
+
+
+class Write(Step):
+    name: str
+    chat: str
+    weight = 2
+    works_in_a_cut = True
+
+    def allowed(self, model):
+        return model.is_present(self.name) and self.chat in model.chats(self.name)
+
+    def perform(self, world):
+        self.enter(world, world.model.text(self.name, self.chat))
+
+    def enter(self, world, line):
+        world.device(self.name).ask(f"/to {world.address(self.chat)}", line, answer="talking to")
+
+    def note(self, model):
+        model.write(self.name, self.chat)
+
+
+class WriteToAll(Step):
+    name: str
+    works_in_a_cut = True
+
+    def urge(self, model):
+        return 1 if model.messages and model.messages[-1].time == model.now - 1 else 5
+
+    def allowed(self, model):
+        return model.is_present(self.name) and model.chats(self.name)
+
+    def subjects(self, model):
+        return {self.name, *model.chats(self.name)}
+
+    def perform(self, world):
+        for chat in world.model.chats(self.name):
+            Write(self.name, chat).perform(world)
+
+    def note(self, model):
+        for chat in model.chats(self.name):
+            model.write(self.name, chat)
+
+
+class SendFile(Write):
+    weight = 1
+    works_in_a_cut = False
+
+    def perform(self, world):
+        path = world.folder / world.model.text(self.name, self.chat)
+        path.write_text(path.name)
+        self.enter(world, f"/send {path}")
+
+    def note(self, model):
+        model.write(self.name, self.chat, has_file=True)
+        model.store_file(self.name)
+
+
+class Upload(Step):
+    """As a program does, so that the checks know the file's id."""
+
+    name: str
+    weight = 4
+
+    def allowed(self, model):
+        return model.is_active(self.name)
+
+    def perform(self, world):
+        path = world.folder / f"upload-{world.model.now}"
+        # A node goes through its files by the hashes of their ids. It reaches this one two seconds after its start.
+        for number in itertools.count():
+            path.write_text(f"{path.name} {number}")
+            if 16 <= hashlib.sha256(nodes.file_id(path).encode()).digest()[0] < 24:
+                break
+        with world.session(self.name) as token:
+            world.keep(upload(world.home(self.name).node, token, path))
+
+    def note(self, model):
+        model.holder(self.name).grants["file", model.now] = True
+        model.store_file(self.name)
+
+
+class DeleteFiles(Step):
+    name: str
+    needs = ("upload",)
+
+    def allowed(self, model):
+        return model.is_active(self.name) and model.holder(self.name).open("file")
+
+    def perform(self, world):
+        with world.session(self.name) as token:
+            for _, time in world.model.holder(self.name).open("file"):
+                if time in world.model.files:
+                    world.route(world.home(self.name), f"DELETE /v1/media/{world.results[time]}", token=token).ok()
+
+    def note(self, model):
+        model.holder(self.name).end("file")
+
+
+class GoOffline(Step):
+    name: str
+    weight = 7
+
+    def allowed(self, model):
+        return model.is_present(self.name)
+
+    def perform(self, world):
+        for device in world.devices_of(world.model.holder(self.name)):
+            device.quit()
+
+    def note(self, model):
+        model.holder(self.name).is_online = False
+
+
+class ComeOnline(Step):
+    name: str
+    needs = ("go_offline",)
+
+    def allowed(self, model):
+        return model.is_active(self.name) and not model.holder(self.name).is_online
+
+    def note(self, model):
+        model.holder(self.name).is_online = True
+
+
+class Block(Step):
+    name: str
+    other: str
+
+    def allowed(self, model):
+        return model.is_present(self.name) and self.other in {*model.chats(self.name)} - model.holder(self.name).blocked
+
+    def perform(self, world):
+        world.device(self.name).ask(f"/block {self.other}", answer="is blocked")
+
+    def note(self, model):
+        model.holder(self.name).blocked.add(self.other)
+
+
+class Unblock(Step):
+    name: str
+    other: str
+    needs = ("block",)
+
+    def allowed(self, model):
+        return model.is_present(self.name) and self.other in model.holder(self.name).blocked
+
+    def perform(self, world):
+        world.device(self.name).ask(f"/unblock {self.other}", answer="no longer blocked")
+
+    def note(self, model):
+        model.holder(self.name).blocked.remove(self.other)
+
+
+class Report(Step):
+    name: str
+    other: str
+    needs = ("write_to_all",)
+
+    def messages(self, model):
+        reader = model.holder(self.name)
+        return [
+            message for message in model.messages
+            if message.author is model.holder(self.other) and reader.devices[-1] in message.due.get(reader, [])]
+
+    def allowed(self, model):
+        return model.is_present(self.name) and self.messages(model)
+
+    def perform(self, world):
+        device = world.device(self.name)
+        if not (line := device.line(self.messages(world.model)[-1].text)):
+            raise Declined
+        answer = device.terminal.enter(f"/report #{line.number} rude")
+        site = world.sites[device.region]
+        world.expect(line.text in site.operate("reports", "--json"), "a report reaches the operators", answer)
+        if "is reported" in answer:
+            site.operate("reports", "close", "--from", self.name)

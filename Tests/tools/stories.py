@@ -1,0 +1,41 @@
+"""Plays fresh or written stories with real nodes and terminals. Exits with 1 if one breaks a promise.
+
+    ./Tests/tool stories --count 20
+    ./Tests/tool stories --play 'sign_up ada europe; back_up europe; restore europe'
+    ./Tests/tool stories --play "$(cat story.txt)" --shrink
+"""
+
+import random
+
+from harness import nodes
+from stories import inventing, search, step
+
+parser = nodes.script_parser(__doc__, "./Tests/tool stories")
+nodes.add_program(parser)
+parser.add_argument("--play", metavar="STEPS", help="play this story instead of fresh ones")
+parser.add_argument("--count", type=int, default=10, help="the number of fresh stories (default: %(default)s)")
+parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="that of the first (default: random)")
+parser.add_argument("--shrink", action="store_true", help="shorten the first story that breaks each rule")
+parser.add_argument(
+    "--patience", type=float, default=search.PATIENCE,
+    help="seconds until something counts as stuck (default: %(default)s)")
+options = parser.parse_args()
+
+run = search.Search(options.roost, options.patience, options.shrink)
+if options.play is None:
+    seeds = range(options.seed, options.seed + options.count)
+    stories = ((f"seed-{seed}", inventing.invent(seed, run.pairs).story) for seed in seeds)
+else:
+    try:
+        stories = [("story", step.read(options.play))]
+    except ValueError as error:
+        parser.error(str(error))
+
+failures = 0
+for name, story in stories:
+    failure = run.play(name, story)
+    failures += bool(failure)
+    print(f"{name} fails:\n{failure}" if failure else f"{name} passes: {'; '.join(map(str, story))}", flush=True)
+if options.play is None:
+    print(f"{run.pairs}\n{failures} of {options.count} stories have failed.")
+raise SystemExit(bool(failures))
