@@ -1,5 +1,7 @@
 """The promises about messages. Each check yields what is not true yet of the devices' histories."""
 
+import re
+
 from .model import Group
 from .world import Finding
 
@@ -22,6 +24,12 @@ def has_shown(world, account, message):
 def is_watched(world, message):
     """Whether its marks can still change before its author's eyes."""
     return world.devices[message.device] in world.connected()
+
+
+def needs_sender(world, device, message):
+    """Only the sending device can repair what a reader cannot open. Without it, the reader must see the gap."""
+    gap = rf"^{message.author.name}(@\S+)?> \((waiting for this message|could not be read)"
+    return not is_watched(world, message) and re.search(gap, device.output(), re.MULTILINE)
 
 
 def kind_of(message):
@@ -49,7 +57,7 @@ def arrivals(world):
             if reader in message.at_risk or (state in TOLD and not is_new):
                 continue
             for device in [world.devices[time] for time in times]:
-                if device in connected and not device.line(message.text):
+                if device in connected and not device.line(message.text) and not needs_sender(world, device, message):
                     verb = "can be read" if state in TOLD else "arrives"
                     yield Finding(f"{kind_of(message)} {verb}", f"{device.name} lacks {message.text} {state}")
 

@@ -2,19 +2,25 @@
 
 from harness import build
 
-from . import pairs, playing, step
+from . import inventing, pairs, playing, step
 from .shrinking import shrink
 
 LOGS = build.REPORTS / "stories"
-# Seconds until something counts as stuck. Each failing play waits that long, also while a story shrinks.
+# Seconds until something counts as stuck. Each failing play waits that long. Clients have waits of 10 seconds.
 PATIENCE = 30
 
 
 class Search:
     def __init__(self, roost, patience=PATIENCE, shrinks=True):
         self.roost, self.patience, self.shrinks = roost, patience, shrinks
-        self.pairs = pairs.Pairs()
+        self.planned, self.pairs = pairs.Pairs(), pairs.Pairs()
         self.seen = {playing.STATUS_RULE}
+
+    def invent(self, seed):
+        """Steers by the plans first. Otherwise a step that always fails would draw all stories to itself."""
+        draft = inventing.invent(seed, self.planned if self.planned.unmet() else self.pairs)
+        self.planned.add(draft.trail)
+        return draft.story
 
     def play(self, name, story):
         """Returns the failure in the form of a written story, or an empty text."""

@@ -20,7 +20,7 @@ class Step:
 
     # How often stories have it, compared with others.
     weight = 1
-    # The kinds that make it possible, in their order.
+    # The kinds that make it possible. A story that may have it may have those too.
     needs = ()
     works_in_a_cut = False
 

@@ -8,7 +8,7 @@
 import random
 
 from harness import nodes
-from stories import inventing, search, step
+from stories import search, step
 
 parser = nodes.script_parser(__doc__, "./Tests/tool stories")
 nodes.add_program(parser)
@@ -24,7 +24,7 @@ options = parser.parse_args()
 run = search.Search(options.roost, options.patience, options.shrink)
 if options.play is None:
     seeds = range(options.seed, options.seed + options.count)
-    stories = ((f"seed-{seed}", inventing.invent(seed, run.pairs).story) for seed in seeds)
+    stories = ((f"seed-{seed}", run.invent(seed)) for seed in seeds)
 else:
     try:
         stories = [("story", step.read(options.play))]

@@ -25,7 +25,8 @@ class SignUp(Step):
         return model.holder(self.name).home if model.state(self.name) == "released" else self.region
 
     def urge(self, model):
-        return 1 if any(account.exists and account.home == self.region for account in model.accounts) else 3
+        is_empty = not any(account.exists and account.home == self.region for account in model.accounts)
+        return 4 if is_empty or model.holder(self.name) else 1
 
     def perform(self, world):
         region, site = world.model.regions[self.region], world.sites[self.region]

@@ -1,0 +1,37 @@
+"""Stories with real nodes and terminals: the written ones, and with --long fresh ones. STORIES_SEED repeats those."""
+
+import os
+import pathlib
+import random
+
+import pytest
+
+from harness.waiting import PATIENCE
+
+from . import step
+from .search import Search
+
+pytestmark = pytest.mark.needs("libfaketime")
+WRITTEN = sorted(pathlib.Path(__file__).with_name("written").glob("*.txt"))
+FRESH = 300
+
+
+@pytest.mark.parametrize("path", WRITTEN, ids=lambda path: path.stem)
+def test_a_written_story_keeps_the_promises(roost, path):
+    if failure := Search(roost, PATIENCE, shrinks=False).play(path.stem, step.read(path.read_text())):
+        pytest.fail(failure, pytrace=False)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(12 * 3600)
+def test_fresh_stories_keep_the_promises_and_all_pairs_meet(roost):
+    first = int(os.environ.get("STORIES_SEED") or random.randrange(10**6))
+    search, reports = Search(roost), []
+    for seed in range(first, first + 2 * FRESH):
+        reports.append(search.play(f"seed-{seed}", search.invent(seed)))
+        if len(reports) >= FRESH and (any(reports) or not search.pairs.unmet()):
+            break
+    print(f"STORIES_SEED={first}: {reports.count('')} of {len(reports)} stories have passed.\n{search.pairs}")
+    if any(reports):
+        pytest.fail("\n".join(filter(None, reports)), pytrace=False)
+    assert not search.pairs.unmet()
