@@ -6,6 +6,7 @@ from .model import Group
 from .world import Finding
 
 TOLD = "✗", "expired"
+TOLD_RULE = "the sender of a message is told of its loss"
 
 
 def mark(world, message):
@@ -76,7 +77,7 @@ def ticks(world):
             if state == "✓✓" and isinstance(message.chat, Group) and reader in message.chat.members:
                 yield Finding("no tick of a group's message is false", detail)
             if reader not in message.at_risk:
-                yield Finding(f"the sender of {kind_of(message)} is told of its loss", detail)
+                yield Finding(TOLD_RULE, detail)
             elif "restored from a backup" not in sender.output().partition(message.text)[2]:
                 yield Finding("a sender is told of the restore that lost a message", detail)
 

@@ -14,7 +14,7 @@ from .model import NAMES
 from .step import Declined
 from .steps.accounts import Enable
 from .steps.devices import NewIdentity, UseCode
-from .steps.operating import EndCut
+from .steps.operating import EndCut, PassWeeks
 from .steps.talking import ComeOnline, WriteToAll
 from .world import Finding, World
 
@@ -58,7 +58,7 @@ def promising(world, rule):
 
 
 def settle(world, check):
-    """Waits until the check finds nothing. Returns whether that happened."""
+    """Waits until the check finds nothing. Returns what it still finds when the patience ends."""
     deadline, pause = time.monotonic() + world.patience, 0.01
     while True:
         with promising(world, "a device goes on"):
@@ -66,11 +66,8 @@ def settle(world, check):
             for device in world.connected():
                 device.follow_advice()
                 device.look()
-        if not (findings := list(check(world))):
-            return True
-        if time.monotonic() > deadline:
-            world.findings += findings
-            return False
+        if not (findings := list(check(world))) or time.monotonic() > deadline:
+            return findings
         time.sleep(pause := min(2 * pause, 0.2))
 
 
@@ -87,9 +84,10 @@ def take(world, step):
     else:
         step.advance(world.model)
         is_done = True
-    if not settle(world, message_checks.arrivals):
+    if stuck := settle(world, message_checks.arrivals):
+        world.findings += stuck
         if all(site.is_content() for site in world.serving()):
-            world.findings.append(Finding(STATUS_RULE, world.findings[-1].detail))
+            world.findings.append(Finding(STATUS_RULE, stuck[0].detail))
         raise Stuck
     return is_done
 
@@ -112,7 +110,12 @@ def conclude(world):
     with contextlib.suppress(Stuck):
         for name in NAMES:
             take(world, WriteToAll(name))
-        settle(world, message_checks.ticks)
+        findings = settle(world, message_checks.ticks)
+        # A sender gives a message up only when its reader has waited 14 days for a repair.
+        if {finding.rule for finding in findings} == {message_checks.TOLD_RULE}:
+            take(world, PassWeeks())
+            findings = settle(world, message_checks.ticks)
+        world.findings += findings
     for promise in access_checks.ALL:
         check(world, promise)
 
