@@ -20,6 +20,7 @@ SETTINGS = hypothesis.settings(
     derandomize=False, suppress_health_check=list(hypothesis.HealthCheck))
 # The kinds that set the scene, each with its chance in quarters.
 OPENING = ("link_region", 3), ("sign_up", 4), ("sign_up", 4), ("sign_up", 2), ("make_group", 3), ("make_group", 1)
+# Into larger ranges, Hypothesis mixes numbers from the loaded modules. A seed would then depend on those.
 PERCENT = strategies.sampled_from(range(100))
 STEPS = {name: kind.every() for name, kind in KINDS.items()}
 
@@ -45,7 +46,7 @@ class Author(stateful.RuleBasedStateMachine):
     @stateful.initialize(data=strategies.data())
     def begin(self, data):
         themes = [choose(data, {name: kind.weight for name, kind in KINDS.items()}) for _ in range(6)]
-        self.aims = with_needs(data.draw(strategies.sampled_from(sorted(self.unmet) or [()])))
+        self.aims = with_needs(choose(data, dict.fromkeys(sorted(self.unmet) or [()], 1)))
         self.kinds = {"write_to_all", "sign_up", *with_needs(themes), *self.aims}
         for name, quarters in OPENING:
             if choose(data, {True: quarters, False: 4 - quarters}):

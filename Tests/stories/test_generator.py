@@ -4,7 +4,10 @@ import types
 
 import pytest
 
-from . import inventing, message_checks, pairs, step
+from harness import build
+from harness.operating import run
+
+from . import message_checks, pairs, step
 from .device import Device, Line
 from .model import Model
 from .shrinking import shrink
@@ -13,10 +16,13 @@ THREE = "sign_up ada europe; sign_up bob europe; sign_up cyd europe"
 FIRST, SECOND = "page1x-4-ada-bob", "page1x-5-ada-bob"
 
 
-def test_a_seed_gives_one_long_story_that_can_be_written_and_read():
-    story, same, other = (inventing.invent(seed, pairs.Pairs()).story for seed in (1, 1, 2))
-    assert len(story) > 20
-    assert step.read(step.write(story)) == same != other
+def test_a_seed_always_gives_the_same_long_stories(roost):
+    # Hypothesis parses all modules of its process, and this one has those of every test.
+    command = build.ROOT / "Tests/tool", "stories", roost, "--list", "--seed", 1, "--count", 2
+    printed = run(*command)
+    first, second = map(step.read, printed.splitlines())
+    assert len(first) > 20 and first != second
+    assert run(*command) == printed
 
 
 @pytest.mark.parametrize(("text", "reason"), [("sign_up eve europe", "is no step"), ("restore europe", "not possible")])

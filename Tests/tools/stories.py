@@ -15,6 +15,7 @@ nodes.add_program(parser)
 parser.add_argument("--play", metavar="STEPS", help="play this story instead of fresh ones")
 parser.add_argument("--count", type=int, default=10, help="the number of fresh stories (default: %(default)s)")
 parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="that of the first (default: random)")
+parser.add_argument("--list", action="store_true", help="only print the stories")
 parser.add_argument("--shrink", action="store_true", help="shorten the first story that breaks each rule")
 parser.add_argument(
     "--patience", type=float, default=search.PATIENCE,
@@ -30,6 +31,10 @@ else:
         stories = [("story", step.read(options.play))]
     except ValueError as error:
         parser.error(str(error))
+
+if options.list:
+    print("\n".join("; ".join(map(str, story)) for _, story in stories))
+    raise SystemExit
 
 failures = 0
 for name, story in stories:
