@@ -38,14 +38,13 @@ class Stuck(Exception):
     """The model no longer describes the service, so the story ends."""
 
 
-def first_release(roost, story):
+def begin(world, story):
+    """A story with an upgrade begins with an older release or cluster version, if it can."""
     kinds = [step.kind for step in story]
-    if "upgrade" not in kinds:
-        return [roost]
-    if older := os.environ.get("TESTED_OLDER_NODE"):
-        return [older]
+    if "upgrade" in kinds:
+        world.release = os.environ.get("TESTED_OLDER_NODE", world.roost)
     # Regions need cluster version 9.
-    return [roost] if "link_region" in kinds[:kinds.index("upgrade")] else [roost, "--pretend-versions", "6,8"]
+    world.begin(is_older="upgrade" in kinds and "link_region" not in kinds[:kinds.index("upgrade")])
 
 
 @contextlib.contextmanager
@@ -132,9 +131,9 @@ def keep_logs(world, folder):
 
 def play(roost, story, patience=PATIENCE, logs=None):
     """After a failure, the folder `logs` gets what the nodes and the chats have printed."""
-    with World(roost, first_release(roost, story), patience) as world:
+    with World(roost, patience) as world:
         outcome = Outcome(world.findings)
-        world.begin()
+        begin(world, story)
         with contextlib.suppress(Stuck):
             for step in story:
                 if step.is_possible(world.model):

@@ -31,30 +31,30 @@ class Site:
         """People and operators use this one. It stays when the cluster shrinks."""
         return self.nodes[0]
 
-    def create(self):
+    def create(self, *options):
         self.backups = tempfile.mkdtemp(dir=self.world.folder)
-        self.replace_nodes()
+        self.replace_nodes(*options)
         self.operate("init", "--expect", 1, "--slots", 8)
         self.node.wait_until_ready()
 
-    def replace_nodes(self):
+    def replace_nodes(self, *options):
         """Leaves one node with an empty disk."""
         self.stop()
         self.nodes, self.old_nodes = [], self.nodes[1:]
-        self.add_node()
+        self.add_node(*options)
 
-    def add_node(self):
+    def add_node(self, *options):
         folder, seed = tempfile.mkdtemp(dir=self.world.folder), f"127.0.0.1:{self.port + 1}"
         settings = [*SETTINGS, "--cluster-key", str(self.world.key)]
         node = nodes.Node(self.world.roost, folder, len(self.nodes), self.port, seed, settings)
         self.arguments[node] = node.command[1:]
         self.world.callback(node.kill)
         self.nodes.append(node)
-        self.start(node)
+        self.start(node, *options)
 
-    def start(self, node):
+    def start(self, node, *options):
         """With today's clock and release."""
-        program, *options = self.world.release
+        program = self.world.release
         node.command = [*self.world.clock_words, program, *self.arguments[node], *options, *trust_in_clock(program)]
         node.start()
         node.wait_until_ready("/livez")
@@ -70,7 +70,7 @@ class Site:
             node.wait_until_ready("/readyz?caught-up")
 
     def attempt(self, *words, code=None, **options):
-        command = [*self.world.clock_words, self.world.release[0], *words, "--data", data_of(self.node)]
+        command = [*self.world.clock_words, self.world.release, *words, "--data", data_of(self.node)]
         return finish(*command, code=code, **options)
 
     def operate(self, *words, **options):

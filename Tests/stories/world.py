@@ -22,10 +22,11 @@ Finding = collections.namedtuple("Finding", "rule detail")
 
 
 class World(contextlib.ExitStack):
-    def __init__(self, roost, release, patience):
-        """`release` is the nodes' program and its options until an upgrade."""
+    def __init__(self, roost, patience):
         super().__init__()
-        self.roost, self.release, self.patience = roost, release, patience
+        self.roost, self.patience = roost, patience
+        # The program of the nodes and the operators.
+        self.release = roost
         self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="roost-stories-")))
         self.key = self.folder / "cluster.key"
         port = self.enter_context(network.free_ports())
@@ -36,9 +37,12 @@ class World(contextlib.ExitStack):
         self.devices, self.results, self.saved_chats = {}, {}, {}
         self.findings = []
 
-    def begin(self):
+    def begin(self, is_older):
         run(self.roost, "key", "new", self.key)
-        self.sites["europe"].create()
+        self.sites["europe"].create(*["--pretend-versions", "6,8"] * is_older)
+        if is_older:
+            # A node that pretends has no backups. The cluster keeps its version.
+            self.sites["europe"].restart()
 
     def command(self, *words, device):
         return [*self.clock_words, f"XDG_STATE_HOME={self.folder / device}", str(self.roost), *map(str, words)]

@@ -219,10 +219,10 @@ class Resize(Step):
 
 
 class Upgrade(Step):
-    """Node by node, to the program under test. `playing.first_release` says what ran before."""
+    """Node by node, to the program under test. `playing.begin` says what ran before."""
 
     def perform(self, world):
-        world.release = [world.roost]
+        world.release = world.roost
         for site in world.serving():
             site.restart()
         world.wait_until_linked(world.serving())
