@@ -180,6 +180,8 @@ def test_a_bucket_that_is_away_and_a_restart_of_the_only_node_lose_no_change(sit
 def test_a_nightly_run_deletes_old_pieces_and_a_restore_stops_at_a_time(site):
     site.begin(1)
     site.follow()
+    site.ask("sign-up", "open")
+    site.wait_until_saved()
     old = set(site.backups.glob("*.piece"))
     site.ask("backup", *site.target, "--pace", 100, "--keep", 1)
     assert old and old.isdisjoint(site.backups.iterdir())
@@ -223,6 +225,35 @@ def test_a_new_piece_never_takes_a_position_that_a_backup_has_noted(site, harm):
     site.ask("backup", "prune", *site.target)
     site.restore()
     assert site.users().keys() == {"alice", "bobby"}
+
+
+def test_the_follower_replaces_files_that_go_missing(site):
+    site.begin(1)
+    nodes.register(site.node, "alice")
+    site.follow()
+    for count, (name, pattern) in enumerate([("bobby", "*.pack"), ("carol", "*.piece")], 2):
+        nodes.register(site.node, name)
+        site.wait_until_saved()
+        for file in site.backups.glob(pattern):
+            file.unlink()
+        wait_for("a new series", lambda count=count: list(site.backups.glob(f"*{count}.head")), 0.2)
+        site.wait_until_saved()
+    site.restore()
+    assert site.users().keys() == {"alice", "bobby", "carol"}
+
+
+def test_a_loss_that_was_accepted_while_the_follower_was_away_gets_a_new_backup(site):
+    site.begin(1)
+    site.follow()
+    site.stop_following()
+    site.node.kill()
+    for name in "losses", "losses.copy":
+        (site.node.folder / "data" / name).write_text("damaged")
+    site.node.start()
+    site.wait_until_ready()
+    site.ask("losses", "accept", "--all")
+    site.follow()
+    assert len(list(site.backups.glob("*.index"))) == 2
 
 
 def test_the_sample_is_restored_with_its_changes_or_without(site):

@@ -23,6 +23,8 @@ public struct Follower {
 
     /// How often the head is written while nothing changes.
     private static let headPause: Duration = .seconds(60)
+    /// How often the target is listed. Each of its files makes the pause longer.
+    private static let checkPause: (least: Duration, perFile: Duration) = (.seconds(15), .milliseconds(10))
 
     /// The share of the time in which it works while it catches up, from 1 to 100.
     public var pacePercent: Int = 100
@@ -37,6 +39,7 @@ public struct Follower {
     /// The end of the series; `nil` if it must be read from the target.
     private var head: ChangePiece?
     private var headDue: ContinuousClock.Instant = .now
+    private var checkDue: ContinuousClock.Instant = .now + Self.checkPause.least
     private var catchUp: CatchUp?
     /// The loss for which it has asked for a backup, and that for which it has got one.
     private var losses: (asked: WallTime, answered: WallTime) = (0, 0)
@@ -54,6 +57,7 @@ public struct Follower {
 
     /// Reads the cluster once, and saves what is new.
     public mutating func step(now: () -> WallTime) async throws -> Step {
+        if head != nil, catchUp == nil, .now >= checkDue, try await !hasAllFiles() { head = nil }
         if head == nil { try await resume() }
         guard var piece = head else { return try await beginSeries(now: now) }
         var rest: CatchUp? = catchUp
@@ -72,6 +76,18 @@ public struct Follower {
         guard rest == nil else { return .catchingUp }
         savedAt = askedAt
         return hasNews ? .saved : .idle
+    }
+
+    /// Whether the target lists all that a restore needs. Without that, a further piece would save nothing.
+    private mutating func hasAllFiles() async throws -> Bool {
+        let archive = try await BackupArchive(backups, keys: keys)
+        let saved = try await ChangeArchive(target, keys: keys)
+        guard let index = try await newest(in: archive),
+            try await ChangeReplay(saved, after: index, in: archive, extent: .end).fault == nil
+        else { return false }
+        let files: Int = archive.lengths.count + saved.lengths.count
+        checkDue = .now + Self.checkPause.least + Self.checkPause.perFile * files
+        return true
     }
 
     /// Goes on with the newest series, if it has caught up and lacks no piece.
@@ -123,7 +139,7 @@ public struct Follower {
 
     private func newest(in archive: BackupArchive) async throws -> BackupIndex? {
         guard let number = archive.numbers.first else { return nil }
-        return try await archive.indexIfUsable(number)
+        return try await archive.indexIfUsable(number).flatMap { archive.absences(in: $0).isEmpty ? $0 : nil }
     }
 
     private mutating func append(_ next: ChangePiece) async throws {

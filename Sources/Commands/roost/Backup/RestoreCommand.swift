@@ -147,7 +147,7 @@ struct RestoreCommand: AsyncParsableCommand {
             The cluster has forgotten what happened after \(time):
               Lost: newer accounts, devices, groups and files, and newer messages that were not delivered yet.
               Back: accounts and devices that were removed since then. They can log in again.
-              Undone: newer passwords, suspensions, blocks and changes of groups.
+              Undone: newer passwords, recovery codes, suspensions, blocks and changes of groups.
             Repeat your deletions and suspensions now. Ask people to check their devices, passwords and groups.
             """
     }

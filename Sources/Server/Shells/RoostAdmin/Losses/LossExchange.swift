@@ -35,7 +35,9 @@ package actor LossExchange: Service {
 
     /// When a loss of registers was last found or accepted, as far as this node knows; 0 for never.
     package var registersLostAt: WallTime {
-        ledger.book.losses.filter(\.lost.mayUndoChanges).map { $0.acceptedAtMs ?? $0.foundAtMs }.max() ?? 0
+        // An accepted loss no longer says what it has taken.
+        ledger.book.losses.filter { ![Loss.lostRegion, Loss.uncheckedRegion].contains($0.cause) }
+            .compactMap { $0.acceptedAtMs ?? ($0.lost.mayUndoChanges ? $0.foundAtMs : nil) }.max() ?? 0
     }
 
     let control: any NodeControl
