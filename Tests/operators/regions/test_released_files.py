@@ -33,18 +33,19 @@ class ReleasedFiles(Globe):
         kept = [self.store(europe, person(europe, "namesake"), EARLIER)]
         person(asia, "namesake")
         self.release(asia, "namesake")
+        # This leaves an older mark in the region of the name's third holder.
+        person(europe, "abroad")
+        self.release(europe, "abroad")
+        second = person(asia, "abroad")
         self.link(europe, asia, "asia", "--own-name", "europe")
         wait_until_linked([europe, asia])
         self.operate(europe, "user", "move", "namesake", "--region", "asia")
 
-        # This leaves an older mark in the region of the name's third holder.
-        person(europe, "abroad")
-        self.release(europe, "abroad")
-
-        homes = {"local": europe, "free": europe, "moved": europe, "far": asia, "abroad": asia}
+        homes = {"local": europe, "free": europe, "moved": europe, "far": asia}
         former = {name: self.store(europe, person(home, name), LATER) for name, home in homes.items()}
+        former["abroad"] = self.store(europe, second, LATER)
         self.operate(europe, "user", "move", "moved", "--region", "asia")
-        for name, home in (homes | {"moved": asia}).items():
+        for name, home in (homes | {"moved": asia, "abroad": asia}).items():
             self.release(home, name)
         for name in "local", "moved", "abroad":
             holder = person(europe, name)
