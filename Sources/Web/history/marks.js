@@ -128,6 +128,8 @@ export class Marks {
 
     /** @param {any} receipt A frame's `groupReceipt`. A message has a tick when all members have come so far. */
     async takeGroupReceipt({ group, members, delivered = [], read = [] }) {
+        // The last member has only its own receipts, and those who left may never have got its messages.
+        if (members < 2) return;
         const ofAll = (/** @type {any[]} */ steps) =>
             Math.max(0, ...steps.flatMap((step) => (step.members >= members ? Number(step.upTo) : [])));
         const chat = await this.#store.chat(group);

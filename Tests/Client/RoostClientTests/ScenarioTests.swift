@@ -95,7 +95,8 @@ private final class ScenarioDevice {
             if chat == TestHistory.group { try history.echoed(id(rest[0]), arrival(chat, "alice", rest[0])) }
         case "copy": try history.receive(.text(rest[0]), hash: id(rest[0]), arrival(chat, "alice", rest[0]))
         case "receipt" where chat == TestHistory.group:
-            try history.receive(GroupProgress(delivered: [number(rest[0])], read: [number(rest[1])]), in: chat)
+            let positions = rest.prefix(2).map { Array(repeating: number($0), count: rest.count > 2 ? 1 : 3) }
+            try history.receive(GroupProgress(delivered: positions[0], read: positions[1]), in: chat)
         case "receipt": try history.receive(receipt(of: chat, number(rest[0]), number(rest[1])))
         case "hole":
             let steps = zip([number(rest[2]), number(rest[1]), number(rest[0]).previous], [3, 2, 3]).map {

@@ -76,8 +76,9 @@ class ScenarioDevice {
             case "copy": return this.arrival(chat, user, a, { type: "text", text: a });
             case "receipt": {
                 if (chat !== group) return receipt({ reader: chat, deliveredUpTo: Number(a), readUpTo: Number(b) });
-                const [delivered, read] = [a, b].map((upTo) => [{ upTo: Number(upTo), members: 3 }]);
-                return [{ type: "groupReceipt", receipt: { group, members: 3, delivered, read } }];
+                const members = c ? 1 : 3;
+                const [delivered, read] = [a, b].map((upTo) => [{ upTo: Number(upTo), members }]);
+                return [{ type: "groupReceipt", receipt: { group, members, delivered, read } }];
             }
             case "hole": {
                 const read = [[c, 3], [b, 2], [a - 1, 3]].map(([upTo, members]) => ({ upTo: Number(upTo), members }));

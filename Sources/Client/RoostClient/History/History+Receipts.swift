@@ -16,6 +16,8 @@ extension History {
 
     /// In a group, a message is delivered when all members have it, and read when all have seen it.
     package func receive(_ progress: GroupProgress, in group: String) throws {
+        // The last member has only its own receipts, and those who left may never have got its messages.
+        guard progress.members > 1 else { return }
         func ofAll(_ steps: [GroupProgress.Step]) -> StreamNumber {
             steps.filter { $0.members >= progress.members }.map(\.upTo).max() ?? 0
         }
