@@ -227,15 +227,16 @@ def test_a_new_piece_never_takes_a_position_that_a_backup_has_noted(site, harm):
     assert site.users().keys() == {"alice", "bobby"}
 
 
-def test_the_follower_replaces_files_that_go_missing(site):
+def test_the_follower_replaces_files_that_are_cut_or_damaged(site):
     site.begin(1)
     nodes.register(site.node, "alice")
     site.follow()
-    for count, (name, pattern) in enumerate([("bobby", "*.pack"), ("carol", "*.piece")], 2):
+    for count, (name, pattern) in enumerate([("bobby", "*.pack"), ("carol", "*2-*.piece")], 2):
         nodes.register(site.node, name)
         site.wait_until_saved()
-        for file in site.backups.glob(pattern):
-            file.unlink()
+        site.ask("user", "disable", name)
+        site.wait_until_saved()
+        min(site.backups.glob(pattern)).write_text("damaged")
         wait_for("a new series", lambda count=count: list(site.backups.glob(f"*{count}.head")), 0.2)
         site.wait_until_saved()
     site.restore()

@@ -25,6 +25,7 @@ public struct Follower {
     private static let headPause: Duration = .seconds(60)
     /// How often the target is listed. Each of its files makes the pause longer.
     private static let checkPause: (least: Duration, perFile: Duration) = (.seconds(15), .milliseconds(10))
+    private static let piecesPerCheck: Int = 16
 
     /// The share of the time in which it works while it catches up, from 1 to 100.
     public var pacePercent: Int = 100
@@ -40,6 +41,7 @@ public struct Follower {
     private var head: ChangePiece?
     private var headDue: ContinuousClock.Instant = .now
     private var checkDue: ContinuousClock.Instant = .now + Self.checkPause.least
+    private var checked: ChangePosition = ChangePosition()
     private var catchUp: CatchUp?
     /// The loss for which it has asked for a backup, and that for which it has got one.
     private var losses: (asked: WallTime, answered: WallTime) = (0, 0)
@@ -57,9 +59,11 @@ public struct Follower {
 
     /// Reads the cluster once, and saves what is new.
     public mutating func step(now: () -> WallTime) async throws -> Step {
-        if head != nil, catchUp == nil, .now >= checkDue, try await !hasAllFiles() { head = nil }
         if head == nil { try await resume() }
         guard var piece = head else { return try await beginSeries(now: now) }
+        if catchUp == nil, .now >= checkDue, try await !canRestore(upTo: piece.position) {
+            return try await beginSeries(now: now)
+        }
         var rest: CatchUp? = catchUp
         let found: [UInt8] = try await rest?.next(from: accounts, pacePercent: pacePercent) ?? []
         let askedAt: WallTime = now()
@@ -78,13 +82,18 @@ public struct Follower {
         return hasNews ? .saved : .idle
     }
 
-    /// Whether the target lists all that a restore needs. Without that, a further piece would save nothing.
-    private mutating func hasAllFiles() async throws -> Bool {
+    /// Whether the target lists all that a restore needs, and the next few pieces in turn are whole.
+    private mutating func canRestore(upTo end: ChangePosition) async throws -> Bool {
         let archive = try await BackupArchive(backups, keys: keys)
         let saved = try await ChangeArchive(target, keys: keys)
         guard let index = try await newest(in: archive),
             try await ChangeReplay(saved, after: index, in: archive, extent: .end).fault == nil
         else { return false }
+        let noted: ChangePosition = try await archive.lastChange(before: index.number)
+        let start: ChangePosition = max(checked, noted, ChangePosition(series: end.series))
+        let due: [ChangeName] = saved.names(upTo: end).filter { $0.piece != nil && $0.position > start }
+        for case .failure in try await saved.read(Array(due.prefix(Self.piecesPerCheck))) { return false }
+        checked = due.count > Self.piecesPerCheck ? due[Self.piecesPerCheck - 1].position : ChangePosition()
         let files: Int = archive.lengths.count + saved.lengths.count
         checkDue = .now + Self.checkPause.least + Self.checkPause.perFile * files
         return true
