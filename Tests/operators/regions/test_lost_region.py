@@ -156,6 +156,13 @@ class LostRegion(Globe):
         self.assertIn("lost accounts: mia, mover.", self.come_back())
         self.expect_closed_until_accepted(west, "mia", "mover")
 
+    def test_who_has_moved_into_an_unlinked_region_leaves_the_groups_too(self):
+        west = found(self.ada, person(self.europe, "mover"))
+        self.operate(self.europe, "user", "move", "mover", "--region", "asia")
+        self.give_up()
+        self.operate(self.europe, "losses", "accept", "--all")
+        self.assertEqual(members(self.ada, west), ["ada"])
+
     def test_a_link_drops_nobody_for_a_namesake_unless_it_is_told_to(self):
         west = found(self.ada, self.bob)
         kept, dropped = person(self.asia, "kept"), person(self.asia, "dropped")

@@ -93,7 +93,9 @@ extension Diagnosis {
                 ? "users may miss data, changes may be undone, and sign-up refuses names that may be lost"
                 : "some users do not get what was sent to them",
             advice: "see whose it was, and what to do, with", command: "roost losses",
-            hint: "This stays until you accept it. Meanwhile the damaged files and all backups are kept.",
+            hint: losses.contains { $0.cause == Loss.uncheckedRegion }
+                ? "A link or an unlink of regions is not complete. If it has ended, run it again."
+                : "This stays until you accept it. Meanwhile the damaged files and all backups are kept.",
             since: worst.foundAtMs)
     }
 

@@ -10,7 +10,8 @@ extension Diagnosis {
         return Finding(
             kind: .restore, severity: .critical, cause: "a restore is under way", effect: "no user can connect",
             advice: "wait for it, or if it was interrupted, repeat", command: "roost restore DIR",
-            hint: "After a restore with --closed, run `roost reopen`.", since: since)
+            hint: "After a restore with --closed, run `roost reopen`. A region waits for `roost region link`.",
+            since: since)
     }
 
     var drain: Finding? {

@@ -44,8 +44,9 @@ public struct LostNameRelease: Sendable {
         let isLost: [Bool] = try await all.mapSideBySide { try await self.isLost($0.name) }
         // Before any change, so that the operator can still give each name back after a refusal.
         if let first = zip(all, isLost).first(where: { $0.1 }) { try await members.allowRelease(of: first.0.name) }
+        let listed = Set<String>(scope.names)
         let fates: [(remains: Remains, fate: Fate)] = try await Array(zip(all, isLost)).mapSideBySide {
-            ($0.0, try await decide($0.0, isLost: $0.1))
+            ($0.0, try await decide($0.0, isLost: $0.1, isListed: listed.contains($0.0.name.text)))
         }
 
         var leaving: [Address: [(name: UserName, fate: Fate)]] = [:]
@@ -89,7 +90,7 @@ public struct LostNameRelease: Sendable {
         return last.region == registers.ownRegion || registers.otherRegions.contains(last.region)
     }
 
-    private func decide(_ remains: Remains, isLost: Bool) async throws -> Fate {
+    private func decide(_ remains: Remains, isLost: Bool, isListed: Bool) async throws -> Fate {
         if isLost {
             do throws(Denial) {
                 try await access.change(remains.name, .create(Self.standIn(for: remains.name)))
@@ -97,7 +98,10 @@ public struct LostNameRelease: Sendable {
                 guard error == .nameTaken else { throw error }
             }
         }
-        guard let account = try await access.account(named: remains.name) else { return .stays }
+        // The name has moved to a region that was given up. Only a loss that lists it gives up its seats.
+        guard let account = try await access.account(named: remains.name) else {
+            return isListed ? .leavesGroups : .stays
+        }
         guard account.isPerson else { return account.password == Self.mark ? .isReleased : .leavesGroups }
         // The operator has given the name back since the search.
         for group in remains.groups { try await groups.giveBack(group, to: remains.name) }

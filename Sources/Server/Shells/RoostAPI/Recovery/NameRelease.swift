@@ -13,7 +13,7 @@ package struct NameRelease: Sendable {
     /// Throws unless the account is deleted.
     package func check() async throws(Denial) {
         guard let account = try await access.account(named: name) else {
-            throw Denial(.missing, .unknownUser, "no account has the name \(name): it is free")
+            throw Denial(.missing, .unknownUser, "no account has the name \(name): there is nothing to release")
         }
         guard account.state == .deleted else {
             throw Denial(.conflict, .nameTaken, "\(name) is not deleted: run roost user delete \(name) first")
