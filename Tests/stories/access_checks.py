@@ -1,6 +1,7 @@
 """The promises about access and stored data. They are asked of every region at the end of a story."""
 
 import contextlib
+import re
 import time
 
 from harness.operating import finish
@@ -9,16 +10,24 @@ from harness.waiting import wait_for
 from .device import Device
 from .model import NAMES, password
 
+REFUSAL = re.compile("not the recovery code|not logged in|disabled")
+
+
+def succeeds(result):
+    """A command that fails for another reason than a refusal proves nothing."""
+    assert not result.returncode or REFUSAL.search(result.stderr), f"this is no refusal: {result.stderr}"
+    return not result.returncode
+
 
 def opens(world, region, owner, kind, made):
     """Tries a grant."""
     site, secret = world.sites[region], world.results.get(made)
     match kind:
         case "device":
-            return world.devices[made].run(region, "recovery", "status", code=None).returncode == 0
+            return succeeds(world.devices[made].run(region, "recovery", "status", code=None))
         case "code":
             words = "recovery", "use", "--password", password(0), "--skip-damage"
-            return Device(world, owner.name, f"code{made}").run(region, *words, input=secret, code=None).returncode == 0
+            return succeeds(Device(world, owner.name, f"code{made}").run(region, *words, input=secret, code=None))
         case "password":
             line, body = "POST /v1/sessions", {"name": owner.name, "password": password(made)}
         case "token":
@@ -73,7 +82,8 @@ def seats_and_blocks(world):
             listed = world.route(site, "GET /v1/groups", token=token).ok().text
             for group in [group for group in model.groups.values() if account not in group.doubtful]:
                 address, detail = world.address(group.name), f"{name} in {group.name}"
-                has_seat = world.route(site, f"GET /v1/groups/{address}", token=token).status == 200
+                answer = world.route(site, f"GET /v1/groups/{address}", token=token)
+                has_seat = answer.status not in (403, 404) and answer.ok()
                 if account in group.members:
                     world.expect(has_seat, "a member keeps the seat", detail)
                     world.expect(address in listed, "a member's list has the group", detail)
@@ -109,12 +119,13 @@ def uploads(world):
     with world.session(model.present()[0].name) as token:
         # A deleted account's files go in a node's next round. A start begins one, which may pass a file too early.
         orphans = [made for account, made, _ in files if not account.exists]
-        deadline = time.monotonic() + world.patience
+        deadline, seconds = time.monotonic() + world.patience, 4
         while not all(map(is_gone, orphans)) and time.monotonic() < deadline:
             for site in world.serving():
                 site.restart()
                 with contextlib.suppress(AssertionError):
-                    wait_for("the round", lambda: all(map(is_gone, orphans)), 0.5, seconds=4)
+                    wait_for("the round", lambda: all(map(is_gone, orphans)), 0.5, seconds)
+            seconds *= 2
         for account, made, is_open in files:
             detail = f"that of {account.name} from step {made}"
             if is_open:
@@ -136,15 +147,22 @@ def answers_of_regions(world):
         site = world.sites[name]
         said = site.operate("user", "list")
         for account in [model.holder(user) for user in NAMES if model.exists(user)]:
-            is_named = account.name in said or (account.home != name and "region" in said)
+            is_named = re.search(rf"\b{account.name}\b", said) or (account.home != name and "covers only" in said)
             world.expect(is_named, "a list is whole, or says which region it covers", f"{name} lacks {account.name}")
         mode = world.route(site, "GET /v1/sign-up").ok().json()["mode"]
         world.expect((mode == "open") == region.is_open, "the mode of sign-up stays", f"{name} has {mode}")
         for other in model.regions.values():
             if other.is_open and not region.is_open:
                 said = site.operate("sign-up")
-                world.expect(other.name in said, "sign-up names a region that admits more people", said)
+                world.expect(f"{other.name} lets" in said, "sign-up names a region that admits more people", said)
+
+
+def alarms(world):
+    """Their causes are over by now."""
+    for site in world.serving():
+        site.follower.wait_until_saved()
+        world.wait_for("the alarms end", lambda site=site: not site.problems() & {"twoGenerations", "backupLags"}, 1)
 
 
 # An ended code that works would take the account, so `grants` is last.
-ALL = seats_and_blocks, sent_files, backups, answers_of_regions, uploads, grants
+ALL = seats_and_blocks, sent_files, alarms, backups, answers_of_regions, uploads, grants

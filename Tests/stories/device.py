@@ -7,7 +7,7 @@ from harness.operating import finish
 from released.samples.terminal import Terminal
 
 LINE = re.compile(r"#(\d+) .*?(page\d+x-\d+-\w+-\w+)(?:.*?  (…|✓✓|✓|✗|expired))?")
-ADVICE = re.compile(r"/(?:trust|verify) (\w+)$|check them with /to (\S+)", re.MULTILINE)
+ADVICE = re.compile(r"/(?:trust|verify) (\w+)(?:$|\. Then)|check them with /to (\S+)", re.MULTILINE)
 Line = collections.namedtuple("Line", "number text mark")
 
 
@@ -59,9 +59,9 @@ class Device:
 
         return self.terminal.wait_for(f"an answer to {lines}", attempt, 0.5)
 
-    def look(self):
-        """Reads the history. The chat prints each change, so it is asked only after new output."""
-        if len(self.output()) == self.looked_at:
+    def look(self, in_any_case=False):
+        """Reads the history. The chat prints each change, so it is usually asked only after new output."""
+        if len(self.output()) == self.looked_at and not in_any_case:
             return
         pages = dict.fromkeys(message.text.split("-")[0] for message in self.world.model.messages)
         before = len(self.output())

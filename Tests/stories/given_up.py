@@ -1,19 +1,24 @@
 """All that the manual gives up when a region's disks are lost. No check excuses a loss by itself.
 
-The rules follow "What a restore loses" in Run/Backup.md and "A region is lost" in Run/Regions.md. When a row leaves
-those pages, remove its rule here."""
+The rules follow "What a restore loses" in Run/Backup.md, "A region is lost" in Run/Regions.md, and Run/Limits.md. When
+a row leaves those pages, remove its rule here."""
 
 import copy
 
 
 class Backup:
-    """A region's part of the model at one time."""
+    """A region's part of the model. Messages and files are of `time`, or of a later backup that a follower has made."""
 
     def __init__(self, model, region):
+        self.time = model.now
+        self.files = {time for account in model.accounts for _, time in account.open("file")}
+        self.save_changes(model, region)
+
+    def save_changes(self, model, region):
         def states(owners):
             return {each: copy_of(vars(each)) for each in owners if each.home == region}
 
-        self.time = model.now
+        self.changes_time = model.now
         self.region = copy.deepcopy(model.regions[region])
         self.accounts = states(account for account in model.accounts if account.state != "lost")
         self.groups = states(model.groups.values())
@@ -30,29 +35,45 @@ def copy_of(state):
     return {key: copy.copy(value) if isinstance(value, list | set | dict) else value for key, value in state.items()}
 
 
+def end_following(model, region):
+    """The follower has saved all so far, so no restore undoes any of it."""
+    if region in model.regions and model.regions[region].is_followed:
+        model.regions[region].is_followed = False
+        model.backups[region].save_changes(model, region)
+
+
 def unlink(model, region):
     """Its accounts, groups and files are gone."""
+    end_following(model, region)
     del model.regions[region]
+    # The groups go first, so that they have their members if a restore brings both back.
+    for group in [group for group in model.groups.values() if group.home == region]:
+        lose_group(model, group)
     for account in model.accounts:
         if account.home == region:
             lose_account(model, account)
-    for group in [group for group in model.groups.values() if group.home == region]:
-        lose_group(model, group)
+            if account.former_homes:
+                model.stranded[account.name] = region
     lose_files(model, region, since=0)
     model.has_gone_back = True
 
 
 def restore(model, region):
+    end_following(model, region)
     backup = model.backups[region]
+    model.stranded = {name: home for name, home in model.stranded.items() if home != region}
     namesakes = backup.namesakes(model)
     # The old mode of sign-up counts, and invitations work again until they expire.
     model.regions[region] = copy.deepcopy(backup.region)
-    model.regions[region].forget("invitation")
+    if backup.changes_time < model.now:
+        model.regions[region].forget("invitation")
+        model.has_gone_back = True
     risk_messages(model, region, backup.time)
     lose_files(model, region, backup.time)
     for account in model.accounts:
         if account in namesakes:
             continue
+        deleted = backup.files & {time for (_, time), is_open in account.grants.items() if not is_open}
         if account.home != region:
             if region in account.former_homes:
                 # Its chat backup consists of files.
@@ -62,14 +83,18 @@ def restore(model, region):
                 account.state = "unknown"
         elif account in backup.accounts:
             take_account_back(account, backup.accounts[account])
+            if account.saved and account.saved > backup.time:
+                account.saved = None
         else:
             # It was created, or has moved in, after the backup.
             lose_account(model, account)
+        if account.exists and region in (account.home, *account.former_homes):
+            # Its deleted files may be back.
+            model.files = {time: file for time, file in model.files.items() if time not in deleted}
     for group in [group for group in model.groups.values() if group.home == region and group not in backup.groups]:
         lose_group(model, group)
     for group, saved in backup.groups.items():
         take_group_back(model, group, saved)
-    model.has_gone_back = True
 
 
 def take_account_back(account, saved):
@@ -98,10 +123,11 @@ def take_group_back(model, group, saved):
 
 
 def risk_messages(model, region, since):
-    """Devices that have a newer message keep it, and the others never get it."""
+    """Devices that have a newer message keep it, and the others never get it. Only the region's people are told."""
     for message in model.messages:
         if message.time > since:
             message.at_risk += [reader for reader in message.due if region in (reader.home, message.chat.home)]
+            message.needs_notice |= message.author.home == region
 
 
 def lose_files(model, region, since):

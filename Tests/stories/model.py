@@ -83,6 +83,7 @@ class Group(Owner):
 class Region(Owner):
     size: int = 1
     is_open: bool = True
+    is_followed: bool = False
     # Whether disks from before its restore still exist.
     has_old_nodes: bool = False
 
@@ -99,8 +100,10 @@ class Message:
     # Nobody else may show it.
     allowed: list[Account]
     has_file: bool = False
-    # Readers for whom a restore may have lost it. Its author must then hear of the restore.
+    # Readers for whom a restore may have lost it.
     at_risk: list[Account] = field(default_factory=list)
+    # Whether its author must then hear of the restore.
+    needs_notice: bool = False
 
 
 def password(time):
@@ -116,6 +119,8 @@ class Model:
         self.regions = {"europe": Region(name="europe", born=0)}
         self.silent = None
         self.has_gone_back = False
+        # The names that nobody can take, each with the unlinked region that it has moved to.
+        self.stranded = {}
         # The day and the possible regions of each file, by the time of its step, as long as the nodes must have it.
         self.files = {}
         self.day = 0

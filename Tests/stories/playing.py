@@ -20,6 +20,7 @@ from .world import Finding, World
 
 # It breaks only together with another rule.
 STATUS_RULE = "status is not content while something is stuck"
+PAUSE_MAX = 1
 
 
 @dataclasses.dataclass
@@ -28,6 +29,7 @@ class Outcome:
     # The steps that were begun, and the kinds and subjects of those that were done.
     begun: list = dataclasses.field(default_factory=list)
     trail: list = dataclasses.field(default_factory=list)
+    declined: list = dataclasses.field(default_factory=list)
 
     def rules(self):
         """Each broken rule, with its first detail."""
@@ -64,10 +66,10 @@ def settle(world, check):
             world.arrange_devices()
             for device in world.connected():
                 device.follow_advice()
-                device.look()
+                device.look(in_any_case=pause == PAUSE_MAX)
         if not (findings := list(check(world))) or time.monotonic() > deadline:
             return findings
-        time.sleep(pause := min(2 * pause, 0.2))
+        time.sleep(pause := min(1.5 * pause, PAUSE_MAX))
 
 
 def take(world, step):
@@ -125,6 +127,7 @@ def keep_logs(world, folder):
     for device in world.devices.values():
         (folder / f"{device.name}.txt").write_text(device.output())
     for region, site in world.sites.items():
+        shutil.copy(site.follower.log, folder / f"{region}-follower.log")
         for number, node in enumerate(site.arguments):
             shutil.copy(node.folder / "log", folder / f"{region}-{number}.log")
 
@@ -141,6 +144,8 @@ def play(roost, story, patience=PATIENCE, logs=None):
                     outcome.begun.append(step)
                     if take(world, step):
                         outcome.trail.append((step.kind, subjects))
+                    else:
+                        outcome.declined.append(step)
             conclude(world)
         world.findings += message_checks.histories(world)
         if world.findings and logs:

@@ -22,12 +22,12 @@ class Search:
         self.planned.add(draft.trail)
         return draft.story
 
-    def play(self, name, story):
+    def play(self, name, story, is_written=False):
         """Returns the failure in the form of a written story, or an empty text."""
         outcome = playing.play(self.roost, story, self.patience, LOGS / name)
         self.pairs.add(outcome.trail)
         if not (rules := outcome.rules()):
-            return ""
+            return f"# This step was declined: {outcome.declined[0]}" if is_written and outcome.declined else ""
         notes = [f"Broken: {rule}: {detail}" for rule, detail in rules.items()] + [f"The logs are in {LOGS / name}"]
         report = "".join(f"# {line}\n" for note in notes for line in note.splitlines())
         report += "; ".join(map(str, story)) + "\n"

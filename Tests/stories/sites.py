@@ -1,22 +1,31 @@
 """The real nodes of one region."""
 
 import functools
+import json
+import re
 import signal
 import tempfile
 
 from harness import nodes
-from harness.operating import finish
+from harness.operating import admin_request, finish
 from operators.restoring.case import OPTIONS
 from released.requesting import data_of
+
+from .follower import Follower
 
 SETTINGS = [*OPTIONS, "--no-web", "--logins-per-minute", "0"]
 
 
 @functools.cache
+def knows(program, *words):
+    """Whether the help of a command lists the last word, as a subcommand or an option."""
+    return bool(re.search(rf"^ +{words[-1]}\b", finish(program, *words[:-1], "--help").stdout, re.MULTILINE))
+
+
 def trust_in_clock(program):
     """The options with which a node believes at once that weeks have passed. Release 0.7 needs none."""
     flag = "--clock-jump-wait-seconds"
-    return [flag, "0"] if flag in finish(program, "node", "--help").stdout else []
+    return [flag, "0"] if knows(program, "node", flag) else []
 
 
 class Site:
@@ -25,6 +34,7 @@ class Site:
         self.nodes, self.old_nodes = [], []
         self.arguments = {}
         self.backups = None
+        self.follower = Follower(self)
 
     @property
     def node(self):
@@ -60,6 +70,7 @@ class Site:
         node.wait_until_ready("/livez")
 
     def stop(self):
+        self.follower.stop()
         for node in self.nodes:
             node.kill()
 
@@ -69,14 +80,30 @@ class Site:
             self.start(node)
             node.wait_until_ready("/readyz?caught-up")
 
-    def attempt(self, *words, code=None, **options):
-        command = [*self.world.clock_words, self.world.release, *words, "--data", data_of(self.node)]
-        return finish(*command, code=code, **options)
+    def command(self, *words):
+        return list(map(str, [*self.world.clock_words, self.world.release, *words, "--data", data_of(self.node)]))
 
-    def operate(self, *words, **options):
+    def attempt(self, *words, code=None):
+        return finish(*self.command(*words), code=code)
+
+    def operate(self, *words):
         """All that a command prints. It must succeed."""
-        result = self.attempt(*words, code=0, **options)
+        result = self.attempt(*words, code=0)
         return result.stdout + result.stderr
+
+    def back_up(self):
+        def attempt():
+            result = self.attempt("backup", self.backups, "--pace", 100)
+            assert result.returncode in (0, 75), result.stdout + result.stderr
+            return not result.returncode
+
+        self.world.wait_for("the end of the follower's own backup", attempt, 0.5)
+
+    def overview(self):
+        return json.loads(admin_request(self.node, "/admin/v1/overview"))
+
+    def problems(self):
+        return {problem["kind"] for problem in self.overview()["problems"]}
 
     def is_content(self):
         return self.attempt("status", "--check").returncode == 0

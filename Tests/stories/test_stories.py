@@ -18,7 +18,7 @@ FRESH = 300
 
 @pytest.mark.parametrize("path", WRITTEN, ids=lambda path: path.stem)
 def test_a_written_story_keeps_the_promises(roost, path):
-    if failure := Search(roost, PATIENCE, shrinks=False).play(path.stem, step.read(path.read_text())):
+    if failure := Search(roost, PATIENCE, shrinks=False).play(path.stem, step.read(path.read_text()), is_written=True):
         pytest.fail(failure, pytrace=False)
 
 

@@ -6,16 +6,16 @@ import datetime
 import pathlib
 import tempfile
 
-from harness import network
+from harness import network, regions
 from harness.http_client import request
 from harness.operating import run
-from harness.regions import reaches_all_regions
 from harness.waiting import wait_for
+from operators.restoring.case import admin
 from released.samples.clock import Clock
 
 from .device import Device
 from .model import REGIONS, Group, Model
-from .sites import Site
+from .sites import Site, knows
 
 # Two findings with the same rule count as the same failure while a story shrinks.
 Finding = collections.namedtuple("Finding", "rule detail")
@@ -32,7 +32,7 @@ class World(contextlib.ExitStack):
         port = self.enter_context(network.free_ports())
         self.sites = {region: Site(self, port + 40 * place) for place, region in enumerate(REGIONS)}
         self.model = Model()
-        self.clock_words = ["env", "-i"]
+        self.ahead, self.clock_words = datetime.timedelta(), ["env", "-i"]
         # These are by the time of the step. A result is a token, a code, a group's id or the like.
         self.devices, self.results, self.saved_chats = {}, {}, {}
         self.findings = []
@@ -47,9 +47,13 @@ class World(contextlib.ExitStack):
     def command(self, *words, device):
         return [*self.clock_words, f"XDG_STATE_HOME={self.folder / device}", str(self.roost), *map(str, words)]
 
+    def now(self):
+        return datetime.datetime.now(datetime.UTC) + self.ahead
+
     def set_day(self, day):
         """Holds for the programs that start from now on."""
-        self.clock_words = Clock(datetime.datetime.now(datetime.UTC) + datetime.timedelta(day), self.folder).command()
+        self.ahead = datetime.timedelta(day)
+        self.clock_words = Clock(self.now(), self.folder).command()
 
     def expect(self, condition, rule, detail):
         """Notes a broken promise after which the story can go on."""
@@ -77,9 +81,16 @@ class World(contextlib.ExitStack):
         return [self.sites[region] for region in self.model.regions if self.model.serves(region)]
 
     def wait_until_linked(self, sites):
-        for node in [node for site in sites for node in site.nodes]:
+        nodes = [node for site in sites for node in site.nodes]
+        for node in nodes:
             node.wait_until_ready()
-            self.wait_for("the regions reach each other", lambda node=node: reaches_all_regions(node))
+        regions.wait_until_linked(nodes)
+
+    def closed_names(self):
+        """Those that an open loss lists."""
+        return {
+            name for site in self.serving() if knows(self.release, "losses")
+            for loss in admin(site.node, "losses")["losses"] for name in loss["lost"]["accounts"]}
 
     def route(self, site, line, body=None, token=None):
         """The first answer to `METHOD PATH` that does not ask for another try."""

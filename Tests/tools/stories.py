@@ -38,7 +38,7 @@ if options.list:
 
 failures = 0
 for name, story in stories:
-    failure = run.play(name, story)
+    failure = run.play(name, story, is_written=options.play is not None)
     failures += bool(failure)
     print(f"{name} fails:\n{failure}" if failure else f"{name} passes: {'; '.join(map(str, story))}", flush=True)
 if options.play is None:

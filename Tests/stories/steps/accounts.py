@@ -2,7 +2,6 @@
 
 import json
 
-from harness.http_client import Refusal, request
 from harness.operating import admin_request
 
 from ..model import Account, password
@@ -18,7 +17,8 @@ class SignUp(Step):
     needs = "delete", "release"
 
     def allowed(self, model):
-        return model.serves(self.region) and model.state(self.name) in ("free", "released", "lost")
+        is_free = model.state(self.name) in ("free", "released", "lost")
+        return model.serves(self.region) and is_free and self.name not in model.stranded
 
     def home(self, model):
         """A released name begins again in its last home."""
@@ -33,17 +33,13 @@ class SignUp(Step):
         body = {"name": self.name, "password": password(world.model.now)}
         if region.open("invitation"):
             body["invitation"] = world.result(region, "invitation")["code"]
-        try:
-            if region.is_open or "invitation" in body:
-                request("POST", f"{site.node.url}/v1/users", body).ok()
-            else:
-                admin_request(site.node, "/admin/v1/users", body)
-        except Refusal as refusal:
-            # A lost name may stay closed.
-            if world.model.state(self.name) == "lost" and refusal.status in (409, 503):
-                region.forget("invitation")
-                raise Declined from None
-            raise
+        # `accept_losses` tries the closed names.
+        if world.model.state(self.name) == "lost" and self.name in world.closed_names():
+            raise Declined
+        if region.is_open or "invitation" in body:
+            world.route(site, "POST /v1/users", body).ok()
+        else:
+            admin_request(site.node, "/admin/v1/users", body)
         device = world.new_device(self.name)
         device.start(self.home(world.model), "--password", body["password"])
         device.ask("/devices", answer="(?<!not linked), this device")

@@ -1,4 +1,4 @@
-"""Operators back up, restore, resize and upgrade. Regions come and go, and time passes."""
+"""Operators resize and upgrade. Regions come and go, and time passes."""
 
 import signal
 
@@ -7,7 +7,7 @@ from operators.restoring.case import admin
 
 from .. import given_up
 from ..model import REGIONS, Region
-from ..step import Declined, Step
+from ..step import Step
 
 FILE_DAYS = 30
 
@@ -16,93 +16,10 @@ def other_than(region):
     return REGIONS[1 - REGIONS.index(region)]
 
 
-def link(world, region, code=0):
+def link(world, region, *options, code=0):
     own = other_than(region)
     words = "region", "link", peer_address(world.sites[region].node), "--name", region, "--own-name", own, "--yes"
-    return world.sites[own].attempt(*words, code=code)
-
-
-class BackUp(Step):
-    region: str
-    weight = 2
-    works_in_a_cut = True
-
-    def allowed(self, model):
-        return model.serves(self.region)
-
-    def urge(self, model):
-        return 0.2 if self.region in model.backups else 2
-
-    def perform(self, world):
-        site = world.sites[self.region]
-        site.operate("backup", site.backups, "--pace", 100)
-
-    def note(self, model):
-        model.backups[self.region] = given_up.Backup(model, self.region)
-
-
-class Restore(Step):
-    """The region loses its disks. Its newest backup goes onto one node, which is linked to the other region."""
-
-    region: str
-    weight = 12
-    needs = ("back_up",)
-
-    def allowed(self, model):
-        return self.region in model.backups
-
-    def urge(self, model):
-        """It grows with what there is to lose."""
-        return min(model.now - model.backups[self.region].time, 8) ** 2 / 30
-
-    def rivals(self, model):
-        """The people whom a link could only drop for a namesake."""
-        backup = model.backups[self.region]
-        return [
-            account.name for account in backup.namesakes(model) if account.state == "lost" and account.open("password")]
-
-    def perform(self, world):
-        model, site = world.model, world.sites[self.region]
-        is_alone = other_than(self.region) not in model.regions
-        site.replace_nodes()
-        site.operate("restore", site.backups, "--expect", 1, *["--alone"] * is_alone)
-        if is_alone:
-            return site.node.wait_until_ready()
-        namesakes = model.backups[self.region].namesakes(model)
-        result = link(world, self.region, code=None if namesakes else 0)
-        if result.returncode:
-            assert namesakes[0].name in result.stdout + result.stderr, f"the link names no conflict: {result}"
-            site.stop()
-            if self.region in model.regions:
-                UnlinkRegion(self.region).perform(world)
-                UnlinkRegion(self.region).note(model)
-            raise Declined
-        assert not self.rivals(model), f"the link has dropped {self.rivals(model)} for a namesake:\n{result.stdout}"
-        world.wait_until_linked(world.sites.values())
-
-    def note(self, model):
-        if not self.rivals(model):
-            was_large = self.region in model.regions and model.regions[self.region].size > 1
-            given_up.restore(model, self.region)
-            model.regions[self.region].size, model.regions[self.region].has_old_nodes = 1, was_large
-
-
-class BootOldNodes(Step):
-    """Hosts from before a restore start by themselves. The operator stops them when status complains."""
-
-    region: str
-    needs = "back_up", "resize", "restore"
-
-    def allowed(self, model):
-        return model.serves(self.region) and model.regions[self.region].has_old_nodes
-
-    def perform(self, world):
-        site = world.sites[self.region]
-        for node in site.old_nodes:
-            site.start(node)
-        world.wait_for("status complains of the old nodes", lambda: not site.is_content(), 1)
-        for node in site.old_nodes:
-            node.kill()
+    return world.sites[own].attempt(*words, *options, code=code)
 
 
 class LinkRegion(Step):
@@ -125,7 +42,8 @@ class LinkRegion(Step):
         result = link(world, self.region)
         said = result.stdout + result.stderr
         is_alike = world.model.regions[other_than(self.region)].is_open
-        world.expect(is_alike or "sign" in said.lower(), "a link names a region that admits more people", said)
+        is_named = f"{self.region} lets" in said
+        world.expect(is_alike != is_named, "a link names a region that admits more people", said)
         world.wait_until_linked(world.sites.values())
 
     def note(self, model):
@@ -143,6 +61,7 @@ class CutRegion(Step):
         return len(model.regions) > 1
 
     def perform(self, world):
+        world.sites[self.region].follower.wait_until_saved()
         for node in world.sites[self.region].nodes:
             node.freeze()
 
@@ -169,7 +88,7 @@ class EndCut(Step):
 class UnlinkRegion(Step):
     region: str
     weight = 3
-    needs = ("link_region",)
+    needs = "link_region", "accept_losses"
     works_in_a_cut = True
 
     def allowed(self, model):
@@ -179,6 +98,8 @@ class UnlinkRegion(Step):
         return Upgrade().subjects(model)
 
     def perform(self, world):
+        if not world.model.silent:
+            world.sites[self.region].follower.wait_until_saved()
         world.sites[self.region].stop()
         for account in world.model.accounts:
             for device in world.devices_of(account) if account.home == self.region else []:
@@ -245,6 +166,10 @@ class PassWeeks(Step):
             for node in site.nodes:
                 site.start(node)
         world.wait_until_linked(world.serving())
+        for region in world.model.regions.values():
+            if region.is_followed:
+                world.sites[region.name].follower.start()
+                world.sites[region.name].follower.wait_until_saved()
 
     def note(self, model):
         model.day += self.days

@@ -1,0 +1,214 @@
+"""Operators back up, follow the changes, restore, and accept what is lost."""
+
+from harness.http_client import request
+from operators.restoring.case import admin
+
+from .. import given_up
+from ..model import NAMES, password
+from ..sites import knows
+from ..step import Declined, Step
+from .accounts import Disable
+from .operating import link, other_than
+
+
+def require(world, *words):
+    """Release 0.7 lacks some commands and options."""
+    if not knows(world.release, *words):
+        raise Declined
+
+
+def is_followed(model, region):
+    return model.serves(region) and model.regions[region].is_followed
+
+
+class BackUp(Step):
+    region: str
+    weight = 2
+    works_in_a_cut = True
+
+    def allowed(self, model):
+        return model.serves(self.region)
+
+    def urge(self, model):
+        return 0.2 if self.region in model.backups else 2
+
+    def perform(self, world):
+        # A backup may miss a group's message that is on its way. Only present members have shown theirs.
+        for group in world.model.groups.values():
+            if not world.model.silent and set(group.members) - set(world.model.present()):
+                question = world.home(group.name).node, f"group?group={world.address(group.name)}"
+                world.wait_for("the group rests", lambda question=question: not admin(*question).get("underWay"))
+        world.sites[self.region].back_up()
+
+    def note(self, model):
+        model.backups[self.region] = given_up.Backup(model, self.region)
+
+
+class Follow(Step):
+    region: str
+    weight = 6
+    needs = "restore", "unfollow"
+
+    def allowed(self, model):
+        return model.serves(self.region) and not is_followed(model, self.region)
+
+    def urge(self, model):
+        return 3
+
+    def perform(self, world):
+        require(world, "backup", "unfollow")
+        world.sites[self.region].follower.start()
+        world.sites[self.region].follower.wait_until_saved()
+
+    def note(self, model):
+        model.backups.setdefault(self.region, given_up.Backup(model, self.region))
+        model.regions[self.region].is_followed = True
+
+
+class Unfollow(Step):
+    region: str
+    needs = ("follow",)
+
+    def allowed(self, model):
+        return is_followed(model, self.region)
+
+    def urge(self, model):
+        return 0.2
+
+    def perform(self, world):
+        site = world.sites[self.region]
+        site.follower.wait_until_saved()
+        site.follower.stop()
+        site.operate("backup", "unfollow")
+        world.wait_for("status forgets the follower", lambda: "follower" not in site.overview(), 0.3)
+
+    def note(self, model):
+        given_up.end_following(model, self.region)
+
+
+class Restore(Step):
+    """The region loses its disks and its follower. It is restored onto one node, and linked to the other region."""
+
+    region: str
+    weight = 10
+    needs = ("back_up",)
+
+    def allowed(self, model):
+        return self.region in model.backups
+
+    def urge(self, model):
+        """It grows with what there is to lose."""
+        return min(model.now - model.backups[self.region].time, 8) ** 2 / 30
+
+    def perform(self, world, *options):
+        site, is_alone = world.sites[self.region], other_than(self.region) not in world.model.regions
+        site.follower.wait_until_saved()
+        site.replace_nodes()
+        self.fill(site, *options, *["--alone"] * is_alone)
+        if not is_alone:
+            self.link_again(world)
+        world.wait_until_linked([site] if is_alone else world.sites.values())
+
+    def fill(self, site, *options):
+        site.operate("restore", site.backups, "--expect", 1, *options)
+
+    def link_again(self, world):
+        """The operator gives a name that both regions have to its later holder."""
+        model = world.model
+        namesakes = [] if is_followed(model, self.region) else model.backups[self.region].namesakes(model)
+        result = link(world, self.region, code=None if namesakes else 0)
+        said = result.stdout + result.stderr
+        if result.returncode:
+            assert "--drop-names" in said, f"the link names no conflict:\n{said}"
+            link(world, self.region, "--drop-names")
+        else:
+            dropped = [account.name for account in namesakes if account.state == "lost" and account.open("password")]
+            world.expect(not dropped, "a link drops nobody for a namesake unasked", f"{dropped}:\n{said}")
+
+    def note(self, model):
+        was_large = self.region in model.regions and model.regions[self.region].size > 1
+        given_up.restore(model, self.region)
+        region = model.regions[self.region]
+        region.size, region.has_old_nodes, region.is_followed = 1, was_large, False
+
+
+class RestoreClosed(Restore):
+    """The operator looks at the accounts before people come in."""
+
+    weight = 2
+
+    def perform(self, world):
+        require(world, "reopen")
+        super().perform(world)
+
+    def fill(self, site, *options):
+        super().fill(site, "--closed")
+        site.operate("user", "list")
+        for name in filter(site.world.model.exists, NAMES):
+            body = {"name": name, "password": site.world.model.holder(name).password}
+            answer = request("POST", f"{site.node.url}/v1/sessions", body)
+            site.world.expect(answer.status == 503, "a closed restore keeps people out", f"{name} gets {answer.status}")
+        site.operate("reopen", *options)
+
+
+class RestoreUntil(Restore):
+    """The operator disables the region's people by mistake, goes back to the time before, and makes a backup."""
+
+    weight = 1
+    needs = ("follow",)
+
+    def allowed(self, model):
+        return is_followed(model, self.region)
+
+    def perform(self, world):
+        site = world.sites[self.region]
+        site.follower.wait_until_saved()
+        before = world.now()
+        for account in [each for each in world.model.present() if each.home == self.region]:
+            Disable(account.name).perform(world)
+            for device in world.devices_of(account):
+                device.stop()
+        super().perform(world, "--until", before.isoformat())
+        site.back_up()
+
+    def note(self, model):
+        super().note(model)
+        BackUp(self.region).note(model)
+
+
+class BootOldNodes(Step):
+    """Hosts from before a restore start by themselves. The operator stops them when status complains."""
+
+    region: str
+    needs = "back_up", "resize", "restore"
+
+    def allowed(self, model):
+        return model.serves(self.region) and model.regions[self.region].has_old_nodes
+
+    def perform(self, world):
+        site = world.sites[self.region]
+        for node in site.old_nodes:
+            site.start(node)
+        world.wait_for("status complains of the old nodes", lambda: "twoGenerations" in site.problems(), 1)
+        for node in site.old_nodes:
+            node.kill()
+
+
+class AcceptLosses(Step):
+    """Until then, no region gives a stranger a name that a loss lists."""
+
+    weight = 2
+    needs = "link_region", "unlink_region"
+
+    def allowed(self, model):
+        return "lost" in map(model.state, NAMES)
+
+    def perform(self, world):
+        require(world, "losses")
+        for name in world.closed_names():
+            for site in world.serving():
+                answer = request("POST", f"{site.node.url}/v1/users", {"name": name, "password": password(0)})
+                assert answer.status in (403, 409, 503), f"a sign-up of the lost {name} gets {answer.status}"
+        for site in world.serving():
+            site.operate("losses", "accept", "--all")
+        assert not world.closed_names(), "names stay closed"
