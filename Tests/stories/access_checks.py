@@ -10,7 +10,7 @@ from harness.waiting import wait_for
 from .device import Device
 from .model import NAMES, password
 
-REFUSAL = re.compile("not the recovery code|not logged in|disabled")
+REFUSAL = re.compile("not the recovery code|not logged in|logged out|disabled")
 
 
 def succeeds(result):

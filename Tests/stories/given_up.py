@@ -67,7 +67,8 @@ def restore(model, region):
     model.regions[region] = copy.deepcopy(backup.region)
     if backup.changes_time < model.now:
         model.regions[region].forget("invitation")
-        model.has_gone_back = True
+    # Even if nothing is lost, an identity waits for trust on a device that first sees it after a restore.
+    model.has_gone_back = True
     risk_messages(model, region, backup.time)
     lose_files(model, region, backup.time)
     for account in model.accounts:
