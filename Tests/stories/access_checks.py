@@ -2,6 +2,7 @@
 
 import contextlib
 import re
+import shutil
 import time
 
 from harness.operating import finish
@@ -24,7 +25,10 @@ def opens(world, region, owner, kind, made):
     site, secret = world.sites[region], world.results.get(made)
     match kind:
         case "device":
-            return succeeds(world.devices[made].run(region, "recovery", "status", code=None))
+            # A device that is refused forgets its login, and would not try it in the next region.
+            copy = Device(world, owner.name, f"copy{made}{region}{world.model.now}")
+            shutil.copytree(world.folder / world.devices[made].name, world.folder / copy.name)
+            return succeeds(copy.run(region, "recovery", "status", code=None))
         case "code":
             words = "recovery", "use", "--password", password(0), "--skip-damage"
             return succeeds(Device(world, owner.name, f"code{made}").run(region, *words, input=secret, code=None))
