@@ -60,8 +60,10 @@ class Site(Service):
             assert self.follower.poll() is None
             return self.overview().get("follower", {}).get("savedAtMs", 0) > now
 
-        now = time.time() * 1000
-        wait_for("the changes are saved", is_saved, 0.2)
+        # The node counts the lag from the arrival of a report, so a slow one names too late a time.
+        for _ in range(2):
+            now = time.time() * 1000
+            wait_for("the changes are saved", is_saved, 0.2)
 
     def restore(self, *options):
         """Destroys all disks first."""

@@ -156,6 +156,13 @@ class LostRegion(Globe):
         self.assertIn("lost accounts: mia, mover.", self.come_back())
         self.expect_closed_until_accepted(west, "mia", "mover")
 
+    def test_a_stranger_gets_no_seat_in_a_region_that_is_restored_alone(self):
+        west = found(self.ada, self.bob)
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        self.asia.kill()
+        self.restore(self.europe, "--alone")
+        self.expect_closed_until_accepted(west, "bob")
+
     def test_who_has_moved_into_an_unlinked_region_leaves_the_groups_too(self):
         west = found(self.ada, person(self.europe, "mover"))
         self.operate(self.europe, "user", "move", "mover", "--region", "asia")

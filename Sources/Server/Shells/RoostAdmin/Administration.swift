@@ -34,13 +34,13 @@ package struct Administration {
         let (control, admission): (any NodeControl, Admission) = (losses.control, accounts.admission)
         let registers: any RegisterService = control.registers
         router.add(middleware: ErrorAnswerMiddleware(isForOperators: true))
-        let restoration = RestorationResources(control: control, accounts: accounts.directory)
+        let lostAccounts = LostAccounts(admission: admission, mailboxes: accounts.mailboxes, control: control)
+        let regionLoss = RegionLoss(accounts: lostAccounts, exchange: losses)
+        let restoration = RestorationResources(control: control, accounts: accounts.directory, loss: regionLoss)
         let desk = RegionDesk(restoration: restoration)
         let signUps = RegionSignUps(control: control, admission: admission, logger: logger)
         let generations = GenerationWatch(desk: desk, logger: logger)
-        let lostAccounts = LostAccounts(admission: admission, mailboxes: accounts.mailboxes, control: control)
-        let regions = RegionResources(
-            desk: desk, loss: RegionLoss(accounts: lostAccounts, exchange: losses), signUps: signUps)
+        let regions = RegionResources(desk: desk, signUps: signUps)
         let notes = ClusterNotes(registers: registers, audit: port.audit)
         let surveyor = ClusterSurveyor(
             notes: notes, losses: losses, generations: generations, signUps: signUps, measure: measure)

@@ -19,9 +19,9 @@ struct RegionLinker: Sendable {
     }
 
     let desk: RegionDesk
-    let loss: RegionLoss
 
     private var calls: RegionCalls { desk.calls }
+    private var loss: RegionLoss { desk.restoration.loss }
 
     func list() async throws -> RegionsAnswer {
         let list: [Region] = try await desk.control.ring().regions

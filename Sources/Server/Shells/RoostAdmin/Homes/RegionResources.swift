@@ -18,13 +18,12 @@ struct RegionResources: AdminFeature {
     }
 
     let desk: RegionDesk
-    let loss: RegionLoss
     let signUps: RegionSignUps
 
     private var registers: any RegisterService { desk.control.registers }
 
     func add(to router: Router<ResourceContext>) {
-        let linker = RegionLinker(desk: desk, loss: loss)
+        let linker = RegionLinker(desk: desk)
         func post<Body: Decodable & Sendable>(
             _ path: RouterPath, _ work: @escaping @Sendable (Body) async throws -> some Encodable & Sendable
         ) {

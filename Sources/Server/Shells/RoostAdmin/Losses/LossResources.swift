@@ -132,7 +132,8 @@ struct LossResources: AdminFeature, Service {
                 "no open loss has the id \(unknown.excerpt(bytesMax: 40)), so nothing was accepted. A loss gets a new "
                     + "id when it grows: see roost losses")
         }
-        guard !open.contains(where: { $0.cause == Loss.uncheckedRegion }) else {
+        guard exchange.control.regionCalls.others.isEmpty || !open.contains(where: { $0.cause == Loss.uncheckedRegion })
+        else {
             throw Denial.retry(
                 "nothing was accepted: first complete the last roost region link or unlink, in this region")
         }

@@ -17,6 +17,7 @@ struct RestorationResources: AdminFeature {
 
     let control: any NodeControl
     let accounts: AccountDirectory
+    let loss: RegionLoss
 
     private var registers: any RegisterService { control.registers }
 
@@ -126,10 +127,19 @@ struct RestorationResources: AdminFeature {
                 answer.awaitsLinkAs = note.name
                 return answer
             }
-            try await control.registers(isGated: false).update(RegionNote.self) { $0 = nil }
+            // Its groups still list the people of the other regions. The search goes on if the caller leaves.
+            _ = try await Task.detached { try await loss.cover([], restored: nil) { try await openAlone(current) } }
+                .value
+        } else if current.isUnderWay {
+            try await control.decide(.restore(from: current, to: current.at(.finished)))
         }
-        if current.isUnderWay { try await control.decide(.restore(from: current, to: current.at(.finished))) }
         return ClusterFactsAnswer(try await adopted())
+    }
+
+    private func openAlone(_ current: Restoration) async throws {
+        try await control.registers(isGated: false).update(RegionNote.self) { $0 = nil }
+        try await control.decide(.restore(from: current, to: current.at(.finished)))
+        _ = try await adopted()
     }
 
     private func isEmpty() async throws -> Bool {
