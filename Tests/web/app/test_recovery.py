@@ -271,7 +271,8 @@ def test_two_devices_a_replaced_code_and_a_forgotten_password(world):
     new.click(".row", "Turn recovery off")
     new.enter_password(NEW_PASSWORD)
     new.see(".row", "Make a code")
-    same(new.api("GET", "me/backup")["backups"], [])
+    # A save that was on its way takes itself back.
+    until("no backup is left", lambda: new.api("GET", "me/backup")["backups"] == [])
 
 
 def test_a_backup_moves_between_browser_and_terminal(world):

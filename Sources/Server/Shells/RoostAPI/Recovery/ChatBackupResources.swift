@@ -86,6 +86,11 @@ struct ChatBackupResources: ClientFeature {
             let unused: [FileID] = removed.compactMap { FileID($0) }.filter { !after.contains($0) }
             _ = try await unused.mapSideBySide { await release($0, of: caller.name) }
         }
+        // Recovery may have been turned off meanwhile, and the list emptied before these changes.
+        guard try await keys.keys(of: caller.name)?.recoveryCode != nil else {
+            try await access.registers.empty(.backup, of: caller.name)
+            throw Denial.changedMeanwhile
+        }
         let full: [FileID] = files.filter { !kept.contains($0) && !missing.contains($0) }
         return try .uncached(
             ["missing": missing.map(\.description), "full": full.map(\.description)], request, context)
