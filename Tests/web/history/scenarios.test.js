@@ -81,7 +81,8 @@ class ScenarioDevice {
                 return [{ type: "groupReceipt", receipt: { group, members, delivered, read } }];
             }
             case "hole": {
-                const read = [[c, 3], [b, 2], [a - 1, 3]].map(([upTo, members]) => ({ upTo: Number(upTo), members }));
+                const read = [[c, 3], [b, 2], [Number(a) - 1, 3]]
+                    .map(([upTo, members]) => ({ upTo: Number(upTo), members }));
                 return [{ type: "groupReceipt", receipt: { group, members: 3, delivered: read, read } }];
             }
             case "dropped": return receipt({ reader: a, expired: [{ from: b, upTo: Number(c) }] });
