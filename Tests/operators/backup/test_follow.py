@@ -233,13 +233,14 @@ def test_the_follower_replaces_files_that_are_cut_or_damaged(site):
     site.begin(1)
     nodes.register(site.node, "alice")
     site.follow()
-    for count, (name, pattern) in enumerate([("bobby", "*.pack"), ("carol", "*2-*.piece")], 2):
+    for name, pattern, new in ("bobby", "*.pack", "*2.index"), ("carol", "*.piece", "*2.head"):
         nodes.register(site.node, name)
         site.wait_until_saved()
+        file = max(site.backups.glob(pattern))
         site.ask("user", "disable", name)
         site.wait_until_saved()
-        min(site.backups.glob(pattern)).write_text("damaged")
-        wait_for("a new series", lambda count=count: list(site.backups.glob(f"*{count}.head")), 0.2)
+        file.write_text("damaged")
+        wait_for(new, lambda new=new: list(site.backups.glob(new)), 0.2)
         site.wait_until_saved()
     site.restore()
     assert site.users().keys() == {"alice", "bobby", "carol"}
