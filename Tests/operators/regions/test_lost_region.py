@@ -163,6 +163,17 @@ class LostRegion(Globe):
         self.restore(self.europe, "--alone")
         self.expect_closed_until_accepted(west, "bob")
 
+    def test_a_lost_name_can_be_freed_after_all_regions_were_restored(self):
+        west = found(self.ada, self.bob)
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        self.back_up()
+        self.asia.kill()
+        self.restore(self.europe, "--alone")
+        self.come_back("--own-name", "europe")
+        self.assertEqual(admin(self.europe, "losses")["losses"], [])
+        self.give_up()
+        self.expect_closed_until_accepted(west, "bob")
+
     def test_who_has_moved_into_an_unlinked_region_leaves_the_groups_too(self):
         west = found(self.ada, person(self.europe, "mover"))
         self.operate(self.europe, "user", "move", "mover", "--region", "asia")

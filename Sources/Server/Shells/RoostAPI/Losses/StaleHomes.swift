@@ -16,6 +16,16 @@ package struct StaleHomes: Sendable {
     package func correct(_ wholes: [Address]) async throws {
         guard let own = registers.ownRegion else { throw Denial.unavailable }
         _ = try await wholes.compactMap(\.user).mapSideBySide { try await correct($0, in: own) }
+        _ = try await wholes.filter(\.isGroup).mapSideBySide { try await correctClaim(at: $0.part(.home), in: own) }
+    }
+
+    /// A sign-up passes over the claim of a retired region. After a restore with `--alone`, no list has that region.
+    private func correctClaim(at key: Address, in own: ClusterID) async throws {
+        let here: any RegisterService = registers.pinned(to: own)
+        guard let region = HomeMark(stored: try await here.perform(.read(key)).value())?.region, region != own,
+            !registers.otherRegions.contains(region)
+        else { return }
+        _ = try await here.carryOut(.change(key, .home(.claim(for: own, retired: [region])))).value()
     }
 
     private func correct(_ name: UserName, in own: ClusterID) async throws {
