@@ -5,6 +5,7 @@ import RoostConnection
 extension DeviceDirectory {
     private struct Readiness: Decodable {
         let regions: [String]?
+        let formerRegions: [String]?
     }
 
     /// The known directory of another region of the same service, or else this one. So a traveller keeps the device.
@@ -13,9 +14,9 @@ extension DeviceDirectory {
         for node in nodes {
             do {
                 let answer = try await NodeResources(try NodeAddress(node)).request(.GET, "/readyz")
-                let regions: [String] = try JSONDecoder().decode(Readiness.self, from: Data(answer.body)).regions ?? []
+                let ready: Readiness = try JSONDecoder().decode(Readiness.self, from: Data(answer.body))
+                let regions: [String] = (ready.regions ?? []) + (ready.formerRegions ?? [])
                 let names: [String] = regions.map { "\(user)@\($0)" }
-                // In the node's order, which has unlinked regions last.
                 let found: [DeviceDirectory] = names.flatMap { name in
                     known.filter { $0.url.lastPathComponent == name }
                 }

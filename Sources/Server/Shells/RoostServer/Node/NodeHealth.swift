@@ -28,6 +28,7 @@ final class NodeHealth: HealthService {
         var pulses: [LoopLiveness] = []
         var cluster: ClusterID?
         var regions: [ClusterID] = []
+        var formerRegions: [ClusterID] = []
         var arrears: [String] = []
         var isDrained: Bool = false
         var observer: (@Sendable () -> Void)?
@@ -76,12 +77,9 @@ final class NodeHealth: HealthService {
     func adopt(_ record: EpochRecord) {
         gate.follow(record.restoration)
         // A device keeps the id of its first region, also after its user has moved out and that region was unlinked.
-        var regions: [ClusterID] = []
-        for region in record.otherRegions + record.regions
-        where region.origin != record.origin && !regions.contains(region.origin) {
-            regions.append(region.origin)
-        }
-        state.withLock { ($0.cluster, $0.regions) = (record.origin, regions) }
+        let regions: [ClusterID] = record.otherRegions.map(\.origin)
+        let former: [ClusterID] = record.regions.map(\.origin).filter { $0 != record.origin && !regions.contains($0) }
+        state.withLock { ($0.cluster, $0.regions, $0.formerRegions) = (record.origin, regions, former) }
         set(.restore, isRestoring ? "a restore is under way: if roost restore has stopped, run it again" : nil)
     }
 
@@ -97,6 +95,8 @@ final class NodeHealth: HealthService {
     var cluster: ClusterID? { state.withLock { $0.cluster } }
 
     var regions: [ClusterID] { state.withLock { $0.regions } }
+
+    var formerRegions: [ClusterID] { state.withLock { $0.formerRegions } }
 
     var arrears: [String] { state.withLock { $0.arrears } }
 

@@ -14,6 +14,8 @@ public protocol HealthService: Sendable {
 
     /// The same ids of the other regions.
     var regions: [ClusterID] { get }
+    /// Those of the unlinked regions.
+    var formerRegions: [ClusterID] { get }
 
     /// What a restarted node has yet to fetch from the others; empty once it has caught up.
     var arrears: [String] { get }
@@ -28,6 +30,9 @@ public protocol HealthService: Sendable {
 extension HealthService {
     /// None by default.
     public var regions: [ClusterID] { [] }
+
+    /// None by default.
+    public var formerRegions: [ClusterID] { [] }
 
     /// None by default.
     public var arrears: [String] { [] }
