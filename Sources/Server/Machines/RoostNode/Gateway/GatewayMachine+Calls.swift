@@ -39,6 +39,11 @@ extension GatewayMachine {
     /// Gives up a gap. A group's sequencer repeats each number that is in its window, so the sequence is read first.
     mutating func giveUp(_ gap: Gap, of sender: Address, now: Instant, into actions: inout [ShardAction]) {
         guard sender.isGroup else { return close(gap, now: now, into: &actions) }
+        // Only a restore or a rewind explains such a gap. Closing any other would hide a fault.
+        guard let ring = view.ring,
+            ring.restoration != nil
+                || ring.regionSlots.contains(where: { $0.restoration != nil || $0.region.isRetired })
+        else { return }
         registers.read(sender.part(.order), for: .gap(gap), &view, now: now, into: &actions)
     }
 

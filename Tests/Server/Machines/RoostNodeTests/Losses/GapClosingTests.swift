@@ -60,19 +60,13 @@ import Testing
         #expect(cluster.deliveries(reader).dropFirst().map(\.content.body) == [[2]])
     }
 
-    @Test mutating func `a member's gap is closed only when the group's sequence is done with it`() throws {
+    @Test mutating func `a member's gap stays open in a cluster that has lost nothing`() throws {
         let group = try cluster.createGroup(7, of: [alice, bob])
         cluster.pass(.seconds(3))
-        // No sequencer can deliver this number, because its body is nowhere.
-        let assignment = GroupOrderChange.assign([.message(key, 1)], generation: 2)
-        _ = cluster.ask(.change(group.part(.order), .order(assignment)))
         store(3, for: Address(bob), in: group)
         let reader = cluster.connect(bob, 2, at: 1)
         cluster.pass(.seconds(20))
         #expect(cluster.deliveries(reader).map(\.number) == [1])
-        _ = cluster.ask(.change(group.part(.order), .order(.finish(upTo: 2))))
-        cluster.pass(.seconds(20))
-        #expect(cluster.deliveries(reader).last.map { [$0.lostFrom, $0.number] } == [2, 3])
     }
 
     @Test(arguments: [false, true])
