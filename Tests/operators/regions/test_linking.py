@@ -151,6 +151,20 @@ class Linking(Globe):
         self.operate(asia, "user", "move", mover.name, "--region", "asia")
         self.assertEqual(mover.request("GET", "/v1/me")["displayName"], "After the backup")
 
+    def test_a_backup_from_before_the_first_link_knows_who_has_moved_away(self) -> None:
+        asia = self.start(1)
+        mover, priya = Device(asia), Device(asia)
+        self.operate(asia, "backup", asia.folder / "backups")
+        self.link(self.europe, asia, "asia", *FIRST)
+        wait_until_linked([self.europe, asia])
+        self.operate(asia, "user", "move", mover.name, "--region", "europe")
+        for options in [], ["--closed"]:
+            self.restore(asia, *options)
+            self.link(self.europe, asia, "asia")
+            wait_until_linked([self.europe, asia])
+            self.assertEqual(self.home(asia, mover.name), "europe")
+            priya.send(mover.name)
+
     def test_a_release_frees_a_name_that_had_moved_into_a_restored_region(self) -> None:
         asia = self.start(1)
         for name in "ada", "bob", "late":

@@ -4,7 +4,7 @@ import base64
 import json
 
 from harness.people import Chat
-from harness.regions import wait_until_linked
+from harness.regions import peer_address, wait_until_linked
 from harness.waiting import wait_for
 from operators.restoring.case import admin
 from push.device import Device, frame
@@ -68,6 +68,10 @@ class LostRegion(Globe):
         self.asia.kill()
         return self.operate(self.europe, "region", "unlink", "asia", "--yes")
 
+    def release(self, node, name):
+        for step in "delete", "release":
+            self.operate(node, "user", step, name, "--yes")
+
     def talk_across_a_restore(self, group):
         with self.ada.session() as socket:
             write(socket, send={"to": group, "body": base64.b64encode(b"saved").decode()})
@@ -122,17 +126,81 @@ class LostRegion(Globe):
         self.back_up()
         west = found(self.ada, self.bob)
         self.operate(self.europe, "user", "delete", leaver.name, "--yes")
-        for step in "delete", "release":
-            self.operate(self.europe, "user", step, "sam", "--yes")
+        self.release(self.europe, "sam")
         person(self.europe, "sam")
         self.assertIn("No group and no contact", self.come_back())
         self.assertEqual(members(self.bob, east), ["ada", "bob"])
         self.assertEqual(self.bob.request("GET", "/v1/contacts")["contacts"], ["ada"])
         self.assertCountEqual([one["group"] for one in self.bob.request("GET", "/v1/groups")["groups"]], [east, west])
-        self.assertEqual(admin(self.europe, "losses")["losses"], [])
+        self.assertEqual([admin(self.europe, "losses")[key] for key in ("losses", "accepted")], [[], []])
         self.bob.request("PUT", "/v1/contacts/sam", {})
         self.link(self.europe, self.asia, "asia")
         self.assertEqual(self.bob.request("GET", "/v1/contacts")["contacts"], ["ada", "sam"])
+
+    def test_a_next_holder_hears_nothing_of_a_restored_group(self):
+        former = person(self.europe, "sam")
+        former.node = self.asia
+        east, own = found(former, self.bob, self.ada), found(former)
+        self.back_up()
+        self.release(self.europe, "sam")
+        stranger = person(self.europe, "sam")
+        self.come_back()
+        self.bob.request("PATCH", f"/v1/groups/{east}", {"name": "geese"})
+        self.assertEqual(self.ada.request("GET", f"/v1/groups/{east}")["name"], "geese")
+        say(self.ada, east, "later")
+        with self.bob.session() as socket:
+            read(socket, "later")
+        self.settle(east)
+        self.assertEqual(stranger.request("GET", f"/v1/groups/{own}"), "UNKNOWN_GROUP")
+        with stranger.session() as socket:
+            while "drained" not in (got := json.loads(socket.recv(60))):
+                self.assertNotIn("message", got)
+
+    def test_a_next_holder_keeps_what_is_rightful_when_the_other_region_is_restored_too(self):
+        person(self.europe, "sam")
+        self.back_up()
+        self.release(self.europe, "sam")
+        sam = person(self.europe, "sam")
+        self.come_back()
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        east = found(self.bob, sam)
+        self.bob.request("PUT", "/v1/contacts/sam", {})
+        self.restore(self.europe)
+        self.link(self.asia, self.europe, "europe")
+        wait_until_linked([self.europe, self.asia])
+        self.assertEqual(members(self.bob, east), ["bob", "sam"])
+        self.assertEqual(self.bob.request("GET", "/v1/contacts")["contacts"], ["sam"])
+
+    def test_a_former_holder_who_comes_back_inherits_nothing_from_the_later_one(self):
+        self.back_up()
+        self.release(self.asia, "bob")
+        west = found(self.ada, person(self.asia, "bob"))
+        self.ada.request("PUT", "/v1/contacts/bob", {})
+        self.come_back()
+        self.assertEqual(self.bob.request("GET", f"/v1/groups/{west}"), "UNKNOWN_GROUP")
+        self.assertEqual(self.ada.request("GET", "/v1/contacts")["contacts"], [])
+        rightful = found(self.ada, self.bob)
+        self.come_back()
+        self.assertEqual(members(self.ada, rightful), ["ada", "bob"])
+
+    def test_a_deleted_namesake_who_has_moved_is_not_taken_for_the_restored_person(self):
+        person(self.asia, "same")
+        self.back_up()
+        self.release(self.asia, "bob")
+        person(self.asia, "bob")
+        for name in "bob", "same":
+            self.operate(self.asia, "user", "move", name, "--region", "europe")
+            self.operate(self.europe, "user", "delete", name, "--yes")
+        self.restore(self.asia)
+
+        def dropped():
+            plan = admin(self.europe, "regions/plan", {"address": peer_address(self.asia), "name": "asia"})
+            return {conflict["value"]: conflict["dropped"] for conflict in plan["conflicts"]}
+
+        self.assertEqual(dropped(), {"bob": False, "same": True})
+        # From now on, a namesake needs no release.
+        self.operate(self.europe, "region", "unlink", "asia", "--yes")
+        self.assertEqual(dropped(), {"bob": False, "same": False})
 
     def expect_closed_until_accepted(self, group, *names):
         for name in names:
@@ -160,8 +228,25 @@ class LostRegion(Globe):
         west = found(self.ada, self.bob)
         self.operate(self.europe, "backup", self.europe.folder / "backups")
         self.asia.kill()
-        self.restore(self.europe, "--alone")
+        self.assertIn("lost accounts: bob.", self.restore(self.europe, "--alone"))
         self.expect_closed_until_accepted(west, "bob")
+
+    def test_an_interrupted_search_of_a_region_that_is_alone_can_be_repeated(self):
+        found(self.ada, self.bob)
+        person(self.europe, "mover")
+        self.operate(self.europe, "user", "move", "mover", "--region", "asia")
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        self.asia.kill()
+        self.restore(self.europe)
+        # The node cannot store the loss with which the search begins.
+        obstacle = self.europe.folder / "data/losses"
+        obstacle.unlink(missing_ok=True)
+        obstacle.mkdir()
+        self.assertEqual(admin(self.europe, "restoration/finish?alone=true", {}), "UNAVAILABLE")
+        obstacle.rmdir()
+        self.assertIn("lost accounts: bob.", self.operate(self.europe, "reopen", "--alone"))
+        # The next start would wipe a new account with this name.
+        self.assertEqual(post(self.europe, "users", name="mover", password=PASSWORD), "NAME_TAKEN")
 
     def test_a_lost_name_can_be_freed_after_all_regions_were_restored(self):
         west = found(self.ada, self.bob)
@@ -180,6 +265,7 @@ class LostRegion(Globe):
         self.give_up()
         self.operate(self.europe, "losses", "accept", "--all")
         self.assertEqual(members(self.ada, west), ["ada"])
+        self.assertEqual(post(self.europe, "users", name="mover", password=PASSWORD), "NAME_TAKEN")
 
     def test_a_link_drops_nobody_for_a_namesake_unless_it_is_told_to(self):
         west = found(self.ada, self.bob)
@@ -190,8 +276,7 @@ class LostRegion(Globe):
         stranger, _ = person(self.europe, "dropped"), person(self.europe, "kept")
         self.restore(self.asia)
         self.assertIn("--drop-names", self.link(self.europe, self.asia, "asia", code=1))
-        for step in "delete", "release":
-            self.operate(self.europe, "user", step, "kept", "--yes")
+        self.release(self.europe, "kept")
         answer = json.loads(self.link(self.europe, self.asia, "asia", "--drop-names", "--json"))
         wait_until_linked([self.europe, self.asia])
         self.assertEqual(answer["lostNames"] + admin(self.europe, "losses")["losses"], [])

@@ -116,7 +116,10 @@ class Restore(Step):
         """The operator gives a name that both regions have to its later holder."""
         model = world.model
         namesakes = [] if is_followed(model, self.region) else model.backups[self.region].namesakes(model)
-        result = link(world, self.region, code=None if namesakes else 0)
+        # After an unlink, nothing tells a deleted account from a namesake.
+        is_doubtful = self.region not in model.regions and any(
+            account.state == "deleted" and self.region in account.former_homes for account in model.accounts)
+        result = link(world, self.region, code=None if namesakes or is_doubtful else 0)
         said = result.stdout + result.stderr
         if result.returncode:
             assert "--drop-names" in said, f"the link names no conflict:\n{said}"

@@ -20,4 +20,20 @@ extension Group {
         version = next
         publishedVersion = events.isEmpty ? next : next.previous
     }
+
+    /// Takes members out of a resumed list that nobody has seen yet, so that they get no event. If no admin stays, the
+    /// longest-standing member becomes one.
+    public mutating func resume(without former: Set<Address>) {
+        guard members.contains(where: { former.contains($0.address) }) else { return }
+        members.removeAll { former.contains($0.address) }
+        guard !members.isEmpty else {
+            (events, publishedVersion, invitationHash, isDissolved) = ([], version, [], true)
+            return
+        }
+        let admin: Int = members.firstIndex(where: \.isAdmin) ?? 0
+        members[admin].isAdmin = true
+        for index in events.indices where events[index].kind == .restored {
+            events[index].author = members[admin].address
+        }
+    }
 }

@@ -84,11 +84,11 @@ struct ClusterRestoration: BackupCluster {
         }
     }
 
-    /// Returns the name of the region if the cluster stays closed until it is linked. It may be repeated.
-    func finish() async throws -> String? {
+    /// Opens the cluster, unless it must wait for its link. It may be repeated.
+    func finish() async throws -> ClusterFactsAnswer {
         let answer = try await admin.post(
             "/admin/v1/restoration/finish\(isAlone ? "?alone=true" : "")", json: [String: String]())
-        return try JSONDecoder().decode(ClusterFactsAnswer.self, from: Data(answer)).awaitsLinkAs
+        return try JSONDecoder().decode(ClusterFactsAnswer.self, from: Data(answer))
     }
 
     private func post(_ step: String, _ facts: ClusterFacts, _ time: WallTime) async throws {

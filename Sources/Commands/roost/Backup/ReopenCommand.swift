@@ -12,9 +12,11 @@ struct ReopenCommand: AsyncParsableCommand {
 
     func run() async throws {
         let answer: ClusterFactsAnswer = try await node.post(
-            "/admin/v1/restoration/reopen\(alone ? "?alone=true" : "")", [String: String](), as: ClusterFactsAnswer.self
+            "/admin/v1/restoration/reopen\(alone ? "?alone=true" : "")", [String: String](), answerSeconds: 3600,
+            as: ClusterFactsAnswer.self
         )
         print(
             answer.awaitsLinkAs.map { RestoreCommand.linkAdvice(for: $0, repeating: "this") } ?? "The cluster is open.")
+        if let loss = answer.lossReport { print(loss) }
     }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import RoostAdmin
 import RoostBackup
 import RoostCore
 import RoostRing
@@ -66,6 +67,7 @@ struct RestoreCommand: AsyncParsableCommand {
             let replay: ChangeReplay? = try await replaying.changes(
                 after: index, in: archive, opened, isPartial: partial)
             var region: String?
+            var loss: String?
             var outcome: RestoreRun.Outcome?
             try await node.find(toChange: true).withAdmin(opened.patience) { admin in
                 let interruption = Interruption(
@@ -80,7 +82,8 @@ struct RestoreCommand: AsyncParsableCommand {
                 (run.isPartial, run.replay) = (partial, replay)
                 outcome = try await run.run(index)
                 if !closed, index.facts.clusterVersion >= EpochRecord.regionsVersion {
-                    region = try await cluster.finish()
+                    let end: ClusterFactsAnswer = try await cluster.finish()
+                    (region, loss) = (end.awaitsLinkAs, end.lossReport)
                 }
             }
             var restored = BackupReport(index, counts: outcome?.counts)
@@ -94,6 +97,7 @@ struct RestoreCommand: AsyncParsableCommand {
                 restored.filesWithoutRecord = rebuilt.sorted()
                 opened.display.warn(RestoreCommand.rebuiltAdvice)
             }
+            if let loss { opened.display.warn(loss) }
             restored.lastWholeNumber = doubt?.whole?.number
             (restored.changesUntil, restored.isClosed) = (replay?.savedAt?.utcText, closed ? true : nil)
             restored.warnings = opened.display.warnings

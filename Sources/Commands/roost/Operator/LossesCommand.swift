@@ -53,7 +53,8 @@ struct LossesCommand: AsyncParsableCommand {
             "damagedLog": "a damaged log", "damagedFile": "damaged files", "lostOwners": "owners that were given up",
             "incompleteBackup": "the backup that was restored lacked it",
             Loss.lostRegion: "a region that was unlinked, or restored from an earlier time",
-            Loss.uncheckedRegion: "a link or an unlink that is not complete. If it has ended, run it again",
+            Loss.uncheckedRegion: "a link or an unlink that is not complete. If it has ended, run it again. "
+                + "After a restore with --alone, run roost reopen --alone",
             Loss.lostRecord: "the record of losses is itself damaged or missing",
         ]
 

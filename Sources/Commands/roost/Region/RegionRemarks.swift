@@ -1,3 +1,4 @@
+import RoostAdmin
 import RoostConnection
 import RoostOverview
 
@@ -12,9 +13,13 @@ struct RegionRemarks {
 
     private func scope() async -> String? {
         do {
+            // The overview asks every node.
+            guard try await !node.get("/admin/v1/regions?ask=false", as: RegionsAnswer.self).regions.isEmpty else {
+                return nil
+            }
             return try await Overview.fetch(from: node).regionScope
         } catch {
-            // The command's own request reports a node that fails. A release without an overview has no regions.
+            // The command's own request reports a node that fails. A release without these resources has no regions.
             return nil
         }
     }

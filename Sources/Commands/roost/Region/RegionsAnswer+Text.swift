@@ -22,7 +22,10 @@ extension RegionsAnswer {
             return "A region runs release 0.7, so anybody can take the names of lost accounts, with their seats in "
                 + "groups. Upgrade it, and run this command again."
         }
-        guard !lostNames.isEmpty else { return "No group and no contact lists a lost account." }
+        return lostNames.isEmpty ? "No group and no contact lists a lost account." : Self.report(on: lostNames)
+    }
+
+    fileprivate static func report(on lostNames: [String]) -> String {
         let more: String = lostNames.count > Self.conflictsShown ? ", …" : ""
         let names: String = lostNames.prefix(Self.conflictsShown).joined(separator: ", ") + more
         return "Groups or contacts list lost accounts: \(names). Their names stay closed: see roost losses."
@@ -38,11 +41,12 @@ extension RegionsAnswer {
         if conflicts.count > rows.count { lines.append("… and \(conflicts.count - rows.count) more: --json lists all") }
         let namesake: Conflict? = conflicts.first { $0.kind == "name" && !$0.dropped }
         if let namesake, restored == true {
+            let verb: String = namesake.existing.createdAtMs == nil ? "may have" : "has"
             lines.append(
                 """
 
-                Another account has got the name \(namesake.value) since the backup. To keep the restored one, run in
-                \(namesake.existing.region):
+                Another account \(verb) got the name \(namesake.value) since the backup. To keep the restored one,
+                run in \(namesake.existing.region):
                   roost user delete \(namesake.value)
                   roost user release \(namesake.value)
                 To keep the later accounts, and remove the restored ones, add --drop-names.
@@ -61,6 +65,14 @@ extension RegionsAnswer {
             lines.append("\nPeople can remove an address or a number from their profile. Or add --drop-handles.")
         }
         return lines.joined(separator: "\n")
+    }
+}
+
+extension ClusterFactsAnswer {
+    /// The loss that a region has opened by serving alone.
+    var lossReport: String? {
+        guard let lostNames, !lostNames.isEmpty else { return nil }
+        return RegionsAnswer.report(on: lostNames) + " If other regions come back, link them before you accept it."
     }
 }
 

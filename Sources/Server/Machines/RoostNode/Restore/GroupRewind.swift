@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostRegisters
 import RoostRing
 

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostRing
 
 /// How far the members of a restored group have come on each of their streams. A position on a new stream is above all

@@ -11,7 +11,7 @@ public enum StoredKind: String, CaseIterable, Sendable {
     case invitation, invitations, reset, signOn = "signon", signOnUser = "signonuser", reports, audit
     case groupSettings = "groupsettings", signUp = "signup", readToken = "readtoken", regionNote = "regionnote"
     case lastBackup = "lastbackup", backupRun = "backuprun", vapid, vapidOthers = "vapidothers", apns
-    case certificate, challenges, joins, filled, held, follower
+    case certificate, challenges, joins, filled, held, follower, releaseNote = "releasenote"
 
     /// The row of this kind.
     public var rules: Rules {
@@ -120,6 +120,9 @@ public enum StoredKind: String, CaseIterable, Sendable {
                 restore: .copy)
         // They name the salt of a password, so they mean nothing for another account with the same name.
         case .reset, .signOn, .signOnUser:
+            Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .copy)
+        // Each region's copy of `released`, which outlasts the loss of the home. It is written with that mark.
+        case .releaseNote:
             Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .copy)
         // Operators need them most when an account is gone.
         case .reports, .audit:

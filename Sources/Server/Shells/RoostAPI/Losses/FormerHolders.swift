@@ -3,51 +3,69 @@ import RoostRegisters
 import RoostServerCore
 import RoostTransport
 
-/// Repeats in a restored region what other regions' deletions and releases have done to its groups and contacts since
-/// the backup. Otherwise a name's next holder would inherit them.
+/// Takes names out of one region's groups and contacts, so that another holder does not inherit them.
 package struct FormerHolders: Sendable {
-    private let backupAt: WallTime
     private let groups: GroupAccess
     private let departure: GroupDeparture
 
     private var accounts: AccountAccess { groups.accounts }
 
-    package init(since backupAt: WallTime, admission: Admission) {
-        (self.backupAt, groups) = (backupAt, admission.groups)
-        departure = GroupDeparture(registers: admission.registers, passwords: admission.random)
+    package init(registers: any RegisterService, random: any PasswordService) {
+        groups = GroupAccess(accounts: AccountAccess(registers: registers), passwords: random)
+        departure = GroupDeparture(registers: registers, passwords: random)
     }
 
-    package func remove(fromGroupsIn wholes: [Address]) async throws {
-        _ = try await wholes.filter(\.isGroup).mapSideBySide { try await remove(fromGroup: $0) }
+    /// Asks no other region. `isClosed` says that this one is restored, and has not served yet.
+    package func remove(_ formers: [NameHolders.Former], from wholes: [Address], isClosed: Bool) async throws {
+        let members = Set<Address>(formers.compactMap { Address($0.name) })
+        let strangers = Set<UserName>(formers.filter { !$0.staysContact }.compactMap { UserName($0.name) })
+        _ = try await wholes.filter(\.isGroup).mapSideBySide { try await remove(members, from: $0, isClosed: isClosed) }
+        _ = try await wholes.compactMap(\.user).mapSideBySide { try await remove(strangers, fromPeopleOf: $0) }
     }
 
-    /// A list of people does not say which holder it means, so this also removes a next holder who was added since.
-    package func remove(fromContactsIn wholes: [Address]) async throws {
-        _ = try await wholes.compactMap(\.user).mapSideBySide { try await remove(fromPeopleOf: $0) }
-    }
-
-    private func remove(fromGroup address: Address) async throws {
-        guard let group = try await groups.group(address), let id = address.group else { return }
-        // A new holder who has joined has the group in the own list.
-        for name in group.presentMembers.compactMap(\.address.user)
-        where try await !accounts.joined(by: name).contains(id) {
-            let isDeleted: Bool = try await accounts.account(named: name)?.isPerson == false
-            if try await isReleased(name) || isDeleted { try await departure.leave(address, name) }
+    /// After a link: frees the seats of those who went during it, or whom a link with release 0.7 has left in.
+    /// Only seats from the backup count, which begin at `version`.
+    package func freeSeats(in wholes: [Address], since version: GroupVersion, backupAt: WallTime) async throws {
+        _ = try await wholes.filter(\.isGroup).mapSideBySide { address in
+            guard let group = try await groups.group(address), let id = address.group else { return }
+            for name in group.presentMembers.filter({ $0.since == version }).compactMap(\.address.user)
+            where try await !accounts.joined(by: name).contains(id) {
+                if try await hasGone(name, since: backupAt) { try await departure.leave(address, name) }
+            }
         }
     }
 
-    private func remove(fromPeopleOf user: UserName) async throws {
-        for name in Set(try await accounts.people(of: user).named) where try await isReleased(name) {
-            // Who has moved away since has newer lists.
-            guard try await groups.registers.foreignRegion(of: Address(user)) == nil else { return }
-            try await accounts.change(user, PeopleChange.forget(name))
+    private func remove(_ members: Set<Address>, from address: Address, isClosed: Bool) async throws {
+        let here: any RegisterService = groups.registers.local
+        let stored: [UInt8] = try await here.perform(.read(address)).value()
+        guard var group = Group(stored: stored) else { return }
+        let leaving: [UserName] = group.presentMembers.map(\.address).filter(members.contains).compactMap(\.user)
+        if isClosed, !leaving.isEmpty {
+            // A departure would deliver the group's events and waiting messages to the name.
+            group.resume(without: members)
+            _ = try await here.carryOut(.change(address, .replace(stored, with: group.encode())))
+                .value { _ in .changedMeanwhile }
+            if group.isDissolved { await groups.removeSettings(of: address) }
+        } else {
+            for name in leaving { try await departure.leave(address, name) }
         }
     }
 
-    private func isReleased(_ name: UserName) async throws -> Bool {
-        let isFree: Bool = try await accounts.account(named: name) == nil
-        let time: WallTime? = try await isFree ? accounts.releaseTime(ofFree: name) : accounts.releaseTime(of: name)
-        return time ?? 0 > backupAt
+    private func remove(_ strangers: Set<UserName>, fromPeopleOf user: UserName) async throws {
+        let here = AccountAccess(registers: groups.registers.local)
+        guard !strangers.isEmpty, try await !here.registers.isFenced(user) else { return }
+        for name in strangers.intersection(try await here.people(of: user).named) {
+            try await here.change(user, PeopleChange.forget(name))
+        }
+    }
+
+    private func hasGone(_ name: UserName, since backupAt: WallTime) async throws -> Bool {
+        let account: Account? = try await accounts.account(named: name)
+        if account?.isPerson == false { return true }
+        let time: WallTime? =
+            try await account == nil ? accounts.releaseTime(ofFree: name) : accounts.releaseTime(of: name)
+        let noted: WallTime? = try await groups.registers.releaseTime(at: ReleaseMark.note(of: name))
+        return time ?? 0 > max(backupAt, noted ?? 0)
     }
 }
 

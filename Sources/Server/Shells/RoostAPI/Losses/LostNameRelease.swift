@@ -85,9 +85,7 @@ public struct LostNameRelease: Sendable {
     private func isLost(_ name: UserName) async throws -> Bool {
         if let account = try await access.account(named: name) { return account.password == Self.mark }
         // Whoever has moved to a region that was given up keeps the name, and may come back with its backup.
-        let marks: [HomeMark?] = try await registers.everywhere.mapSideBySide { try await $0.homeMark(of: name) }
-        guard let last = marks.compactMap({ $0 }).max(by: { $0.precedes($1) }), last.stage == .gone else { return true }
-        return last.region == registers.ownRegion || registers.otherRegions.contains(last.region)
+        return try await !registers.isStranded(name)
     }
 
     private func decide(_ remains: Remains, isLost: Bool, isListed: Bool) async throws -> Fate {

@@ -26,14 +26,30 @@ extension RegisterService {
         HomeMark(stored: try await perform(.read(Address(name).part(.home))).value())
     }
 
+    /// Whether the user is moving, or has left this region. Its owners then refuse all other registers of the name.
+    func isFenced(_ name: UserName) async throws(Denial) -> Bool {
+        try await homeMark(of: name)?.stage ?? .here != .here
+    }
+
+    /// Whether the name's last move led into or out of a region that was given up. Its fence then stays, because the
+    /// logs may still have the account.
+    func isStranded(_ name: UserName) async throws(Denial) -> Bool {
+        var marks: [HomeMark] = []
+        for region in everywhere { if let mark = try await region.homeMark(of: name) { marks.append(mark) } }
+        guard let last = marks.max(by: { $0.precedes($1) }), [.gone, .arriving].contains(last.stage),
+            !marks.contains(where: { $0.stage == .here && $0.version == last.version })
+        else { return false }
+        return last.region != ownRegion && !otherRegions.contains(last.region)
+    }
+
+    /// The registers of this region.
+    var local: any RegisterService { ownRegion.map { pinned(to: $0) } ?? self }
+
     /// The registers of each other region.
     var abroad: [any RegisterService] { otherRegions.map { pinned(to: $0) } }
 
     /// The registers of each region. They also have what is left of a name without an account.
-    var everywhere: [any RegisterService] {
-        guard let ownRegion else { return [self] }
-        return [pinned(to: ownRegion)] + abroad
-    }
+    var everywhere: [any RegisterService] { [local] + abroad }
 
     /// The region of a user or a group; `nil` if it exists nowhere. It needs a cluster with regions.
     public func region(of address: Address) async throws(Denial) -> ClusterID? {

@@ -33,7 +33,11 @@ package struct NameRelease: Sendable {
             case .keep, .byOwners:
                 break
             case .markReleased:
-                try await write(ReleaseMark(time: WallClock.now).encode(), to: user.part(kind))
+                let now: WallTime = WallClock.now
+                try await write(ReleaseMark(time: now).encode(), to: user.part(kind))
+                for region in access.registers.everywhere where !access.registers.otherRegions.isEmpty {
+                    try await region.raiseReleaseTime(at: ReleaseMark.note(of: name), to: now)
+                }
             case .makeStranger:
                 knew += try await everybody.mapSideBySide { try await makeStranger(to: $0) }.count { $0 }
             case .endInvitations:
@@ -73,7 +77,22 @@ package struct NameRelease: Sendable {
     }
 }
 
+extension ReleaseMark {
+    /// Where each region keeps the last release of a name that its groups and contacts know.
+    static func note(of name: UserName) -> Address { HomeChange.claim(of: Address(name)).whole.part(.releaseNote) }
+}
+
 extension RegisterService {
+    /// The time of a release mark; `nil` if there is none.
+    package func releaseTime(at mark: Address) async throws(Denial) -> WallTime? {
+        ReleaseMark(stored: try await perform(.read(mark)).value())?.time
+    }
+
+    /// Sets a release mark, unless it is later already.
+    package func raiseReleaseTime(at mark: Address, to time: WallTime) async throws {
+        _ = try await update(mark) { ReleaseMark(stored: $0)?.time ?? 0 < time ? ReleaseMark(time: time).encode() : $0 }
+    }
+
     /// Removes a name that another region releases from these people's contacts, and ends its invitations here.
     public func forget(_ name: UserName, among people: [UserName]) async throws -> Int {
         let kinds: [StoredKind] = StoredKind.allCases.filter(\.rules.release.isInEachRegion)
@@ -84,7 +103,7 @@ extension RegisterService {
 extension AccountAccess {
     /// When a name was last given out again; `nil` if never.
     func releaseTime(of name: UserName) async throws(Denial) -> WallTime? {
-        ReleaseMark(stored: try await registers.perform(.read(Address(name).part(.released))).value())?.time
+        try await registers.releaseTime(at: Address(name).part(.released))
     }
 
     /// The same for a name without an account. It needs all regions, as a sign-up does.
@@ -92,8 +111,7 @@ extension AccountAccess {
         guard !registers.otherRegions.isEmpty else { return try await releaseTime(of: name) }
         do {
             let times: [WallTime?] = try await registers.everywhere.mapSideBySide { region in
-                // A region that the former holder has left refuses the second read.
-                guard try await region.homeMark(of: name)?.stage ?? .here == .here else { return nil }
+                guard try await !region.isFenced(name) else { return nil }
                 return try await AccountAccess(registers: region).releaseTime(of: name)
             }
             return times.compactMap { $0 }.max()

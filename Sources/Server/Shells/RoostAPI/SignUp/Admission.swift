@@ -132,6 +132,7 @@ public struct Admission: Sendable {
 
     private func prepare(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) -> Account {
         guard try await access.account(named: name) == nil else { throw .nameTaken }
+        guard try await !registers.isStranded(name) else { throw .nameStranded }
         guard await hasRoom() else { throw .serverFull }
         return try await make()
     }
@@ -159,12 +160,13 @@ public struct Admission: Sendable {
             guard error == .nameTaken, try await access.account(named: account.name)?.password == account.password
             else { throw error }
         }
-        // The former holder may have lived in another region, and an earlier one in this.
-        let mark: Address = Address(account.name).part(.released)
-        if let released, case .value(let old) = await registers.perform(.read(mark)),
-            ReleaseMark(stored: old)?.time ?? 0 < released
-        {
-            _ = await registers.carryOut(.change(mark, .replace(old, with: ReleaseMark(time: released).encode())))
+        if let released {
+            do {
+                // The former holder may have lived in another region, and an earlier one in this.
+                try await registers.raiseReleaseTime(at: Address(account.name).part(.released), to: released)
+            } catch {
+                // The account exists, so the sign-up has succeeded.
+            }
         }
         await onCreated(account.name)
     }

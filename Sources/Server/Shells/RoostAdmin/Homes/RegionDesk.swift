@@ -17,6 +17,11 @@ struct RegionDesk: AdminFeature, Service {
         let pushKeys: [[UInt8]]
     }
 
+    struct Readiness: Codable, Sendable {
+        /// `nil` in release 0.7.
+        let findsLostNames: Bool?
+    }
+
     struct Forgetting: Codable, Sendable {
         let user: String
         let cursor: Int
@@ -29,7 +34,7 @@ struct RegionDesk: AdminFeature, Service {
 
     static let describe = Topic<Void, RegionFacts>("describe", .emptyObject, .json, timeout: .seconds(3))
     /// Throws unless the cluster may be linked now.
-    static let check = Topic<Void, Void>("check", .emptyObject, .emptyObject, timeout: .seconds(10))
+    static let check = Topic<Void, Readiness>("check", .emptyObject, .json, timeout: .seconds(15))
     /// Why each of these regions cannot be reached, by its id.
     static let reach = Topic<RegionList, [String: String]>("reach", .json, .json, timeout: .seconds(10))
     static let users = Topic<Int, AccountDirectory.Page>("users", .json, .json, timeout: .seconds(60))
@@ -51,7 +56,10 @@ struct RegionDesk: AdminFeature, Service {
 
     func add(to router: Router<ResourceContext>) {
         calls.answer(Self.describe) { _ in try await facts() }
-        calls.answer(Self.check) { _ in try await check() }
+        calls.answer(Self.check) { _ in
+            try await check()
+            return Readiness(findsLostNames: await restoration.loss.isAble)
+        }
         calls.answer(Self.reach) { await failures(among: $0.entries) }
         calls.answer(Self.users) { try await restoration.accounts.page(at: $0) }
         calls.answer(Self.drop) { try await drop($0) }
@@ -91,7 +99,9 @@ struct RegionDesk: AdminFeature, Service {
     }
 
     private func check() async throws {
-        if try await facts().isRestoring, try await registers.record(FilledMark.self) == nil {
+        guard try await facts().isRestoring, try await registers.record(FilledMark.self) == nil else { return }
+        // A backup from before the first link waits only with `--closed`, and `roost reopen` would let people in.
+        guard await RestoreHold.allowsChanges(in: registers) else {
             throw Denial(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
         }
     }
@@ -129,7 +139,10 @@ struct RegionDesk: AdminFeature, Service {
         }
         let user = Address(name)
         if conflict.kind == NameComparison.nameKind {
-            guard try await facts().isRestoring else { throw Denial.noRestoreBegun }
+            let own: RegionFacts = try await facts()
+            guard own.isRestoring || own.restoredAt != nil && own.regions.entries.isEmpty else {
+                throw Denial.noRestoreBegun
+            }
             // As after a move. A deletion would take the user out of groups.
             _ = try await registers.update(user.part(.home)) {
                 HomeMark(version: HomeMark(stored: $0)?.version ?? 0, region: home, stage: .gone).encode()

@@ -32,8 +32,6 @@ struct RegionFacts: Codable, Sendable {
     let versions: ClosedRange<ClusterVersion>
     let restoredAt: WallTime?
     let isRestoring: Bool
-    /// `nil` in release 0.7.
-    var findsLostNames: Bool? = true
     /// Whether `restoredAt` is the time of a rewind.
     var isRewind: Bool?
 

@@ -11,7 +11,12 @@ struct RegionLinker: Sendable {
     private struct Link {
         let list: [Region]
         let new: Region
-        let isRestored: Bool
+        /// Whether the new region comes from a region's backup, and waits for this link.
+        var isRestored: Bool = false
+        /// Whether the new region knows no other yet.
+        var isApart: Bool = false
+        /// Whether it replaces a region that was not unlinked, so that none of its names was free without a release.
+        var isSeamless: Bool = false
         /// Whether an earlier request has changed a region already.
         let hasBegun: Bool
         /// Whether the new region comes from a backup, even if an earlier request has opened it.
@@ -23,10 +28,10 @@ struct RegionLinker: Sendable {
     private var calls: RegionCalls { desk.calls }
     private var loss: RegionLoss { desk.restoration.loss }
 
-    func list() async throws -> RegionsAnswer {
+    func list(asking: Bool) async throws -> RegionsAnswer {
         let list: [Region] = try await desk.control.ring().regions
         var answer = RegionsAnswer(list, own: calls.own)
-        let results = RegionCalls.each(list.active) { region in
+        let results = RegionCalls.each(asking ? list.active : []) { region in
             let theirs: [Region] = try await calls.ask(region, RegionDesk.describe, ()).regions.entries
             guard theirs.continues(list), list.continues(theirs) else {
                 throw Denial.retry("region \(region.name) lists other regions: repeat the last link or unlink")
@@ -50,25 +55,16 @@ struct RegionLinker: Sendable {
             throw Denial(
                 .conflict, "NAMES_IN_BOTH", "some names or addresses exist in two regions: the plan lists them")
         }
-        for conflict in conflicts {
-            if conflict.kind == NameComparison.nameKind, await !isOutdatedCopy(conflict) {
-                try await markAsLater(conflict.existing)
-            }
-            try await calls.ask(link.new, RegionDesk.drop, conflict)
-        }
-        var keys: [[UInt8]] = []
-        for region in link.list.active { keys += try await calls.ask(region, RegionDesk.pushKeys, ()) }
         var lost: [String]?
         if link.isSuccessor {
-            // Contacts that people have made since a complete link must stay.
-            let isBehind: Bool = await loss.isUnfinished || link.isRestored
-            lost = try await loss.cover(link.list, restored: isBehind ? link.new : nil) {
-                try await spread(link.list, pushKeys: keys)
+            let bringsBack: Bool = await loss.isUnfinished || link.isRestored
+            lost = try await loss.cover(link.list, bringsBack: bringsBack) { holders in
+                try await join(link, dropping: conflicts, settling: link.isApart ? holders : nil)
             }
         } else {
-            try await spread(link.list, pushKeys: keys)
+            try await join(link, dropping: conflicts, settling: nil)
         }
-        let done = Link(list: link.list, new: link.new, isRestored: false, hasBegun: true)
+        let done = Link(list: link.list, new: link.new, hasBegun: true)
         var answer: RegionsAnswer = try await compare(done, for: nil)
         answer.lostNames = lost
         return answer
@@ -89,7 +85,7 @@ struct RegionLinker: Sendable {
         list = try await merged(list)
         try await checkReach(in: list, after: record.regions)
         var answer = RegionsAnswer(list, own: calls.own)
-        answer.lostNames = try await loss.cover(list, restored: nil) { try await spread(list, pushKeys: []) }
+        answer.lostNames = try await loss.cover(list, bringsBack: false) { _ in try await spread(list, pushKeys: []) }
         return answer
     }
 
@@ -120,7 +116,11 @@ struct RegionLinker: Sendable {
         let list: [Region] = try await merged(try RegionPlan.adding(new, to: known), fitting: theirs)
         try await calls.ask(new, RegionDesk.check, ())
         try await checkReach(in: list, after: known)
-        return Link(list: list, new: new, isRestored: theirs.isRestoring, hasBegun: known.count == list.count)
+        let predecessor: Region? = known.last { $0.origin == new.origin && $0.id != new.id }
+        let isApart: Bool = theirs.regions.entries.isEmpty
+        return Link(
+            list: list, new: new, isRestored: theirs.isRestoring || isApart && predecessor != nil, isApart: isApart,
+            isSeamless: predecessor?.isRetired == false, hasBegun: known.count == list.count)
     }
 
     private func facts(at address: String) async throws -> RegionFacts {
@@ -220,7 +220,7 @@ struct RegionLinker: Sendable {
         }
         var conflicts: [RegionsAnswer.Conflict] = []
         for var conflict in comparison.conflicts where await !isMove(conflict, in: link) {
-            if link.isRestored, !conflict.dropped { conflict.dropped = await isOutdatedCopy(conflict) }
+            if link.isRestored, !conflict.dropped { conflict.dropped = try await isOutdatedCopy(conflict, in: link) }
             conflicts.append(conflict)
         }
         answer.conflicts = conflicts
@@ -234,12 +234,15 @@ struct RegionLinker: Sendable {
     }
 
     /// Whether the restored region can drop its account of a name without dropping a person for a namesake.
-    private func isOutdatedCopy(_ conflict: RegionsAnswer.Conflict) async -> Bool {
+    private func isOutdatedCopy(_ conflict: RegionsAnswer.Conflict, in link: Link) async throws -> Bool {
         if conflict.new.state == "deleted" { return true }
         let (saved, present): (WallTime?, WallTime?) = (conflict.new.createdAtMs, conflict.existing.createdAtMs)
         // A move takes the time along. Only a deletion removes it.
         guard present == nil else { return saved == present }
-        return await hasMoved(conflict.existing)
+        guard link.isSeamless, await hasMoved(conflict.existing), let name = UserName(conflict.value) else {
+            return false
+        }
+        return try await desk.registers.releaseTime(at: Address(name).part(.released)) ?? 0 <= saved ?? 0
     }
 
     private func hasMoved(_ holder: RegionsAnswer.Holder) async -> Bool {
@@ -251,12 +254,24 @@ struct RegionLinker: Sendable {
 
     // MARK: Changes
 
-    /// Notes that a namesake holds the name after somebody else, as a release would have.
-    private func markAsLater(_ holder: RegionsAnswer.Holder) async throws {
-        guard let name = UserName(holder.user), let time = holder.createdAtMs else { return }
-        _ = try await desk.registers.update(Address(name).part(.released)) {
-            ReleaseMark(time: max(time, ReleaseMark(stored: $0)?.time ?? 0)).encode()
+    private func join(_ link: Link, dropping conflicts: [RegionsAnswer.Conflict], settling holders: HolderSettlement?)
+        async throws
+    {
+        var namesakes: [NameHolders.Former] = []
+        for conflict in conflicts where conflict.kind == NameComparison.nameKind {
+            guard try await !isOutdatedCopy(conflict, in: link), let name = UserName(conflict.value) else { continue }
+            namesakes.append(NameHolders.Former(name: name.text))
+            // The namesake holds the name after somebody else, as if it had been released.
+            guard let time = conflict.existing.createdAtMs else { continue }
+            try await desk.registers.raiseReleaseTime(at: Address(name).part(.released), to: time)
         }
+        // First, because a repeated link finds them by their accounts.
+        try await holders?.remove(namesakes, from: link.new)
+        for conflict in conflicts { try await calls.ask(link.new, RegionDesk.drop, conflict) }
+        try await holders?.settle(link.new, among: link.list.active)
+        var keys: [[UInt8]] = []
+        for region in link.list.active { keys += try await calls.ask(region, RegionDesk.pushKeys, ()) }
+        try await spread(link.list, pushKeys: keys)
     }
 
     private func spread(_ list: [Region], pushKeys: [[UInt8]]) async throws {

@@ -32,7 +32,9 @@ struct RegionResources: AdminFeature {
                 return try await Self.answer { try await work(body) }
             }
         }
-        router.get("/admin/v1/regions") { _, _ in try await Self.answer { try await linker.list() } }
+        router.get("/admin/v1/regions") { request, _ in
+            try await Self.answer { try await linker.list(asking: request.uri.queryParameters["ask"] != "false") }
+        }
         post("/admin/v1/regions/plan") { await signUps.completed(try await linker.plan($0)) }
         post("/admin/v1/regions/link") { await signUps.completed(try await linker.link($0)) }
         post("/admin/v1/regions/unlink") { (body: Unlink) in

@@ -113,8 +113,9 @@ struct LossResources: AdminFeature, Service {
         let repairing: [String] = members { $0.slotsQuarantined > 0 || figures[$0.id]?.filesInRepair ?? 0 > 0 }
         let unreadable: [String] = members { figures[$0.id]?.readFailure != nil }
         let book: LossBook = exchange.ledger.book
+        // A search for lost names has lost nothing itself.
         return LossesAnswer(
-            losses: book.open, accepted: book.accepted,
+            losses: book.open, accepted: book.accepted.filter { $0.cause != Loss.uncheckedRegion },
             isComplete: (unreached + repairing + unreadable + outdated).isEmpty, unreached: unreached,
             repairing: repairing, unreadable: unreadable, outdated: outdated)
     }

@@ -46,6 +46,8 @@ public struct ClusterFactsAnswer: Codable, Sendable {
     public let clusterVersion: Int
     /// At the end of a restore: the name of the region, if the cluster stays closed until it is linked.
     public var awaitsLinkAs: String?
+    /// If it serves alone: the names that went with the other regions, and stay closed.
+    public var lostNames: [String]?
 
     init(_ record: EpochRecord) {
         cluster = record.clusterID.description

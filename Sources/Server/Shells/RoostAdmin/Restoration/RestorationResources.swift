@@ -18,6 +18,7 @@ struct RestorationResources: AdminFeature {
     let control: any NodeControl
     let accounts: AccountDirectory
     let loss: RegionLoss
+    private let searching = SharedWork()
 
     private var registers: any RegisterService { control.registers }
 
@@ -38,8 +39,10 @@ struct RestorationResources: AdminFeature {
         }
         router.post("/admin/v1/restoration/hold") { _, _ in Response.json(try await hold()) }
         router.post("/admin/v1/restoration/reopen") { request, _ in
-            guard try await RestoreHold.exists(in: registers) else { throw Denial.notHeld }
-            return Response.json(try await finish(alone: request.uri.queryParameters["alone"] == "true"))
+            let alone: Bool = request.uri.queryParameters["alone"] == "true"
+            let resumes: Bool = try await lacksSearch() && alone
+            guard try await RestoreHold.exists(in: registers) || resumes else { throw Denial.notHeld }
+            return Response.json(try await finish(alone: alone))
         }
     }
 
@@ -127,13 +130,25 @@ struct RestorationResources: AdminFeature {
                 answer.awaitsLinkAs = note.name
                 return answer
             }
-            // Its groups still list the people of the other regions. The search goes on if the caller leaves.
-            _ = try await Task.detached { try await loss.cover([], restored: nil) { try await openAlone(current) } }
-                .value
+            try await search { try await openAlone(current) }
+        } else if alone, try await lacksSearch() {
+            try await search { if current.isUnderWay { try await openAlone(current) } }
         } else if current.isUnderWay {
             try await control.decide(.restore(from: current, to: current.at(.finished)))
         }
-        return ClusterFactsAnswer(try await adopted())
+        var answer = ClusterFactsAnswer(try await adopted())
+        if alone { answer.lostNames = await loss.closedNames }
+        return answer
+    }
+
+    /// Whether a region has opened alone, and its search for lost names has not ended.
+    private func lacksSearch() async throws -> Bool {
+        try await control.ring().regions.isEmpty ? await loss.isUnfinished : false
+    }
+
+    /// The groups still list the people of the other regions.
+    private func search(after opening: @escaping @Sendable () async throws -> Void) async throws {
+        try await searching.join { _ = try await loss.cover([], bringsBack: false) { _ in try await opening() } }
     }
 
     private func openAlone(_ current: Restoration) async throws {

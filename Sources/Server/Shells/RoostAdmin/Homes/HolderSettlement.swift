@@ -1,0 +1,108 @@
+import NIOCore
+import RoostAPI
+import RoostCore
+import RoostRing
+
+/// Makes a restored region and the others agree on who holds each name, before they are linked. Until then nobody can
+/// add a person of the other side to a group or a contact list, so a repetition takes nothing from a rightful holder.
+struct HolderSettlement: Sendable {
+    private typealias Former = NameHolders.Former
+
+    private struct Page: Codable, Sendable {
+        let holders: [NameHolders.Holder]
+        let next: Int?
+    }
+
+    private struct Comparison: Codable, Sendable {
+        let holders: [NameHolders.Holder]
+        /// The origin of their home.
+        let origin: String
+    }
+
+    private struct Removal: Codable, Sendable {
+        let formers: [Former]
+        let cursor: Int
+    }
+
+    private static let list = Topic<Int, Page>("holders", .json, .json, timeout: .seconds(120))
+    private static let taken = Topic<[String], [String]>("taken-names", .json, .json, timeout: .seconds(120))
+    private static let compare = Topic<Comparison, [Former]>("former-holders", .json, .json, timeout: .seconds(120))
+    private static let remove = Topic<Removal, Int?>("remove-holders", .json, .json, timeout: .seconds(120))
+    /// So many names fit into one question.
+    private static let namesMax: Int = 4000
+
+    private let accounts: LostAccounts
+    private let control: any NodeControl
+
+    private var calls: RegionCalls { control.regionCalls }
+    private var registers: any RegisterService { control.registers(isGated: false) }
+
+    init(accounts: LostAccounts, control: any NodeControl) {
+        (self.accounts, self.control) = (accounts, control)
+        calls.answer(Self.list) { [self] cursor in
+            let (wholes, next): ([Address], Int?) = try await accounts.walk().page(at: cursor)
+            return Page(holders: try await names().holders(in: wholes), next: next)
+        }
+        calls.answer(Self.taken) { [self] in try await names().taken(among: $0) }
+        calls.answer(Self.compare) { [self] theirs in
+            let isKnown: Bool = try await control.ring().regions.contains { "\($0.origin)" == theirs.origin }
+            return try await names().formers(among: theirs.holders, isBehind: !isKnown)
+        }
+        calls.answer(Self.remove) { [self] in try await carryOut($0) }
+    }
+
+    /// No name may have two accounts any more.
+    func settle(_ new: Region, among regions: [Region]) async throws {
+        var formers: [ClusterID: [Former]] = [:]
+        for home in regions {
+            var next: Int? = 0
+            while let cursor = next {
+                let page: Page = try await calls.ask(home, Self.list, cursor)
+                for part in Self.parts(of: page.holders) {
+                    let theirs = Comparison(holders: try await present(part, in: regions), origin: "\(home.origin)")
+                    for region in regions where (region.id == new.id) != (home.id == new.id) {
+                        formers[region.id, default: []] += try await calls.ask(region, Self.compare, theirs)
+                    }
+                }
+                next = page.next
+            }
+        }
+        for region in regions { try await remove(formers[region.id] ?? [], from: region) }
+    }
+
+    /// Takes these names out of a region's groups and contacts.
+    func remove(_ formers: [NameHolders.Former], from region: Region) async throws {
+        for part in Self.parts(of: formers) {
+            var next: Int? = 0
+            while let cursor = next {
+                next = try await calls.ask(region, Self.remove, Removal(formers: part, cursor: cursor))
+            }
+        }
+    }
+
+    private static func parts<Item>(of items: [Item]) -> [[Item]] {
+        stride(from: 0, to: items.count, by: namesMax).map { Array(items[$0...].prefix(namesMax)) }
+    }
+
+    /// The release of a namesake says nothing about the account that another region has.
+    private func present(_ holders: [NameHolders.Holder], in regions: [Region]) async throws -> [NameHolders.Holder] {
+        var free = Set<String>(holders.filter(\.isFree).map(\.name))
+        for region in regions where !free.isEmpty {
+            free.subtract(try await calls.ask(region, Self.taken, Array(free)))
+        }
+        return holders.filter { !$0.isFree || free.contains($0.name) }
+    }
+
+    private func names() async throws -> NameHolders {
+        let restoration: Restoration? = try await control.ring().restoration
+        return NameHolders(registers: registers, backupAt: restoration?.isRewind == true ? nil : restoration?.backupAt)
+    }
+
+    private func carryOut(_ removal: Removal) async throws -> Int? {
+        let (wholes, next): ([Address], Int?) = try await accounts.walk().page(at: removal.cursor)
+        try await FormerHolders(registers: registers, random: accounts.admission.random)
+            .remove(removal.formers, from: wholes, isClosed: try await control.ring().restoration?.isUnderWay == true)
+        if next == nil { try await names().close(removal.formers) }
+        return next
+    }
+}
