@@ -44,8 +44,8 @@ struct RegionLoss: Sendable {
         calls.answer(Self.topic) { [self] in try await align(pageAt: $0) }
     }
 
-    /// Makes the `change` that puts `list` into effect. Returns the names that stay closed. If a region's release cannot
-    /// look for them, it returns `nil`, and `change` gets no settlement.
+    /// Makes the `change` that puts `list` into effect. Returns the names that stay closed. If a region's release
+    /// cannot look for them, it returns `nil`, and `change` gets no settlement.
     func cover(_ list: [Region], bringsBack: Bool, _ change: (HolderSettlement?) async throws -> Void) async throws
         -> [String]?
     {
