@@ -27,6 +27,7 @@ import { cut, sealHead } from "./format.js";
  * @property {Set<string>} attachments
  * @property {string[]} leftOut The attachments that the nodes lack, or have no room for.
  * @property {number} checkedAtMs When the nodes last confirmed all files.
+ * @property {string} [regions] The regions that the service had then.
  * @property {string} [code] The id of the code for which the head was encrypted.
  * @property {string} [prekey]
  * @property {string} [head]
@@ -63,11 +64,12 @@ export const backUp = ({ api, client }) => navigator.locks.request("roost backup
     const prekey = listing.prekey ?? (before.code === code && before.prekey);
     if (!prekey) throw new Refusal("CODE_INCOMPLETE", "the server lacks the key of the recovery code");
     if (!listing.prekey) await api.put("me/prekey", { prekey, code });
-    const writer = new Writer(api, code, { ...before, code, prekey }, new Set(listing.files));
+    const regions = listing.regions?.join();
+    const writer = new Writer(api, code, { ...before, code, prekey, regions }, new Set(listing.files));
     const stored = listing.backups.find((/** @type {any} */ one) => one.device === `${own.device}`);
     // The parts of a failed attempt must not take the room of this one.
     if (stored?.head === before.head) await writer.removeUnused(writer.state);
-    const isThere = stored?.head === before.head && stored?.code === code;
+    const isThere = stored?.head === before.head && stored?.code === code && regions === before.regions;
     if (!isThere || Math.abs(client.now() - before.checkedAtMs) > checkPauseMs) await writer.check(client.now());
     const parts = await writer.saveHistory(client.database);
     const chats = await client.chats();

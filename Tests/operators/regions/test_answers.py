@@ -63,20 +63,26 @@ class Answers(Globe):
         self.assertIn(scope, self.said("backup", self.europe.folder / "backups").stderr)
         self.assertIn("asia", self.said("queue", "show", "bob", code=1).stderr)
 
-    def test_a_terminal_keeps_its_device_when_its_first_region_is_unlinked(self):
+    def test_a_terminal_keeps_its_device_and_saves_its_chats_when_its_first_region_is_unlinked(self):
+        def use(name, node, *words, device="first", **options):
+            own = os.environ | {"XDG_STATE_HOME": str(self.folder / name / device), "ROOST_PASSWORD": PASSWORD}
+            return finish(self.client, *words, "--user", name, "--node", node.url, env=own, **options)
+
         def send(name, node, *words, code=0):
-            own = os.environ | {"XDG_STATE_HOME": str(self.folder / name), "ROOST_PASSWORD": PASSWORD}
-            command = "send", "ada", "hello", "--user", name, "--node", node.url, *words
-            return finish(self.client, *command, env=own, code=code).stderr
+            return use(name, node, "send", "ada", "hello", *words, code=code).stderr
 
         self.join()
         for name, node in ("ada", self.europe), ("bob", self.asia), ("lost", self.asia):
             send(name, node, "--register")
+        code = use("bob", self.asia, "recovery", "new").stdout
         self.operate(self.asia, "user", "move", "bob", "--region", "europe")
         self.asia.kill()
         self.said("region", "unlink", "asia", "--yes")
-        send("bob", self.europe)
+        use("bob", self.europe, "recovery", "save")
         self.assertEqual(len(admin(self.europe, "user?user=bob")["devices"]), 1)
+        recovered = use("bob", self.europe, "recovery", "use", device="second", input=code)
+        self.assertIn("Messages restored: 1", recovered.stdout + recovered.stderr)
+        send("bob", self.europe)
         self.assertIn("was logged out", send("lost", self.europe, code=1))
         self.assertIn("If the account is gone", send("lost", self.europe, "--register", code=1))
         wait_for("lists name no region", lambda: "region" not in self.said("user", "list").stderr)

@@ -19,6 +19,8 @@ struct BackupState: Codable {
     var savedAtMs: Int64?
     /// When the nodes last confirmed all files.
     var checkedAtMs: Int64 = 0
+    /// The regions that the service had then.
+    var regions: [String]?
     /// The devices whose backups a recovery has brought here.
     var absorbed: [String] = []
     var apps: [String: Data] = [:]
@@ -45,6 +47,7 @@ struct BackupListing: Decodable {
     let files: [String]
     let bytes: Int
     let bytesMax: Int
+    let regions: [String]?
 }
 
 extension RoostClient {

@@ -88,8 +88,9 @@ extension RoostClient {
         let time: Int64 = try read { try $0.nodeTime }
         let isChecked: Bool =
             listing.backups.contains { $0.head == before.head && $0.code == code }
-            && abs(time - before.checkedAtMs) < RoostClient.checkPauseMs
+            && abs(time - before.checkedAtMs) < RoostClient.checkPauseMs && listing.regions == before.regions
         var next: BackupState = before
+        next.regions = listing.regions
         if !isChecked {
             let missing: [String] = try await keep(before.parts.values.map(\.id), as: \.parts, code).missing
             next.parts = next.parts.filter { !missing.contains($0.value.id) }

@@ -27,6 +27,8 @@ struct ChatBackupResources: ClientFeature {
         let files: [String]
         let bytes: Int
         let bytesMax: Int
+        /// A file stays in the region of its upload, and is lost with it. A restored region has a new id.
+        let regions: [String]
     }
 
     private struct Change: Decodable {
@@ -48,12 +50,14 @@ struct ChatBackupResources: ClientFeature {
         try access.limits.take(.mailbox, .device(caller.name, caller.device))
         let all: ChatBackups = try await access.registers.chatBackups(of: caller.name)
         let own: Set<[UInt8]> = all.backups.first { $0.device == caller.device }?.files ?? []
+        let regions: [ClusterID] = access.registers.otherRegions + [access.registers.ownRegion].compactMap(\.self)
         let listing = Listing(
             prekey: try await keys.keys(of: caller.name)?.recoveryCode?.prekey.map { Data($0.bytes) },
             backups: all.backups.compactMap { backup in
                 backup.head.map { .init(device: String(backup.device), code: String(backup.code), head: "\($0)") }
             },
-            files: own.map { Base64URL.encode($0) }.sorted(), bytes: all.bytes, bytesMax: media.limits.backupBytes)
+            files: own.map { Base64URL.encode($0) }.sorted(), bytes: all.bytes, bytesMax: media.limits.backupBytes,
+            regions: regions.map(\.description).sorted())
         return try .uncached(listing, request, context)
     }
 
