@@ -69,6 +69,24 @@ import Testing
         #expect(cluster.deliveries(reader).map(\.number) == [1])
     }
 
+    @Test mutating func `after a rewind, a member's gap is closed only when the sequence is done with it`() throws {
+        try cluster.rewind()
+        cluster.pass(.seconds(3))
+        let group = try cluster.createGroup(7, of: [alice, bob])
+        cluster.pass(.seconds(3))
+        guard case .value(let stored) = cluster.ask(.read(group.part(.order))) else { throw CancellationError() }
+        // No sequencer can deliver this number, because its body is nowhere.
+        let generation = try GroupOrder(decoding: stored).generation
+        _ = cluster.ask(.change(group.part(.order), .order(.assign([.message(key, 1)], generation: generation))))
+        store(3, for: Address(bob), in: group)
+        let reader = cluster.connect(bob, 2, at: 1)
+        cluster.pass(.seconds(20))
+        #expect(cluster.deliveries(reader).map(\.number) == [1])
+        _ = cluster.ask(.change(group.part(.order), .order(.finish(upTo: 2))))
+        cluster.pass(.seconds(20))
+        #expect(cluster.deliveries(reader).last.map { [$0.lostFrom, $0.number] } == [2, 3])
+    }
+
     @Test(arguments: [false, true])
     mutating func `a message that one owner holds is not given up`(isReachable: Bool) {
         store(1, for: Address(bob), at: [2])
