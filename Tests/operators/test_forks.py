@@ -6,6 +6,7 @@ import pytest
 
 from harness.operating import run
 from harness.people import Chat
+from harness.waiting import wait_for
 from operators.test_identities import OlderBackup, leave, ready
 from operators.test_rewinds import CutLogs
 
@@ -46,6 +47,10 @@ class Story:
             bob.prints(f"> she to {hers} {when}")
 
 
+def asks(chat):
+    return "nobody has confirmed the members" in chat.output.read_text()
+
+
 @pytest.fixture
 def story(start_cluster, person, roost, tmp_path):
     return Story(start_cluster(1, slots=8).nodes[0], person, roost, tmp_path)
@@ -58,9 +63,12 @@ def test_a_recovery_that_was_lost_can_be_repeated(story, loss, options):
         story.talk(bob, "in the lost time")
     point.strike()
     with story.recover("second", *options) as bob:
-        # His backup has the list from before the loss.
-        bob.prints("nobody has confirmed the members")
-        bob.enter("/trust club")
+        # His backup has the list from before the loss. He needs no trust if that is also the first list that he gets.
+        bob.enter("/to club", "he is back")
+        wait_for("his message or the advice", lambda: "> he is back" in story.alice.output.read_text() or asks(bob))
+        if asks(bob):
+            bob.enter("/trust club")
+        story.alice.prints("> he is back")
         story.talk(bob, "afterwards")
     story.alice.prints(NOTE)
 

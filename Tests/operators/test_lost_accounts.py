@@ -143,10 +143,21 @@ def test_groups_that_have_lost_their_sequence_do_not_prevent_the_acceptance(star
     node, other = start_cluster(2, [*OPTIONS, "--pretend-versions", f"6,7,{CAPABILITIES}"], 8).nodes
     alice, _, _ = (join(node, name) for name in ("alice", LOST, "stuck"))
     group, full = create(alice, LOST), create(alice, "stuck")
-    alice.send(group, full)
+    # A round with a change ends before the next begins. A sequence that has published nothing could begin anew.
+    for count in 4, 6:
+        alice.send(group, full)
+        wait_for("the groups' messages", lambda count=count: len(waiting(alice)) >= count)
     lose(node, LOST, "stuck", f"{group}/order", f"{full}/order", also=[other])
-    with concurrent.futures.ThreadPoolExecutor(CHANGES_MAX) as pool:
-        list(pool.map(lambda n: alice.request("PATCH", f"/v1/groups/{full}", {"name": f"{n}"}), range(CHANGES_MAX)))
+    bodies = ({"name": f"{number}"} for number in itertools.count())
+
+    def fill():
+        """Changes that compete can be refused."""
+        with concurrent.futures.ThreadPoolExecutor(CHANGES_MAX) as pool:
+            for body in itertools.islice(bodies, CHANGES_MAX):
+                pool.submit(alice.request, "PATCH", f"/v1/groups/{full}", body)
+        return int(alice.request("GET", f"/v1/groups/{full}")["version"]) > CHANGES_MAX
+
+    wait_for("a full list of changes", fill)
     assert "stuck stays taken" in operate(node, "losses", "accept", "--all")
     assert members(alice, group) == {"alice": True}
     assert waiting(join(node, LOST)) == []

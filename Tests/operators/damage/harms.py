@@ -52,15 +52,20 @@ def zero(path, span, random, older):
     return f"zeroed the page at {start}"
 
 
+def remove_folder(path):
+    """In one step, because a running node refills a folder while it is being emptied."""
+    shutil.rmtree(path.rename(path.with_name("removed")))
+
+
 def remove(path, span, random, older):
-    shutil.rmtree(path) if path.is_dir() else path.unlink()
+    remove_folder(path) if path.is_dir() else path.unlink()
     return "removed"
 
 
 def put_back(path, span, random, older):
     if path.is_dir():
         source = random.choice(older)
-        shutil.rmtree(path)
+        remove_folder(path)
         copy(source, path)
     else:
         source = random.choice([source for source in older if source.read_bytes() != path.read_bytes()])

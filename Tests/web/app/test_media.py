@@ -3,6 +3,8 @@
 import io
 import wave
 
+from harness.waiting import wait_for
+
 from . import films, photos, playing
 from .photos import Image
 from .review import review
@@ -195,10 +197,15 @@ def test_a_video_plays_in_parts(world):
     with mira.page.expect_request("**/v1/media/*") as asked:
         mira.click(".tile")
     mira.press("Escape")
+    # A late request of the closed player can make him upload the file before she looks again.
+    held = []
+    jonas.page.route("**/v1/media", lambda route: held.append(route), times=1)
     jonas.api("DELETE", asked.value.url.split("/v1/")[1])
+    mira.click(".tile")
+    mira.see(".viewer", "no longer has this file")
     with jonas.page.expect_request(lambda request: request.method == "PATCH"):
-        mira.click(".tile")
-        mira.see(".viewer", "no longer has this file")
+        wait_for("his upload", lambda: jonas.page.wait_for_timeout(50) or held)
+        held[0].continue_()
 
 
 def test_pictures_of_people_and_groups(world):
