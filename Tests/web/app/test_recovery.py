@@ -159,6 +159,10 @@ def test_a_recovery_that_a_restore_has_lost_can_be_repeated(start_cluster, world
     mira, jonas = world.pair()
     mira.tell(jonas, "Hello")
     group = mira.make_group("Coop", jonas)
+    # After this tick her device has the list, and no event waits in her mailbox for the next device.
+    jonas.open_chat(group)
+    jonas.tell(mira, "All here")
+    jonas.tick("All here", "Delivered", "Read")
     code = make_code(mira)
     mira.page.close()
 
