@@ -72,7 +72,12 @@ import Testing
     @Test mutating func `after a rewind, a member's gap is closed only when the sequence is done with it`() throws {
         try cluster.rewind()
         cluster.pass(.seconds(3))
-        let group = try cluster.createGroup(7, of: [alice, bob])
+        // A group from before the rewind would go on with much higher numbers, on another stream.
+        let group = Address(group: 7)
+        let made = Group.create(
+            by: Address(alice), name: "hens", with: [Address(bob)], id: 1, at: cluster.wallTime + .days(1))
+        _ = cluster.ask(.change(group, .group(.create(try made.get()))))
+        cluster.wait(milliseconds: 3000)
         cluster.pass(.seconds(3))
         guard case .value(let stored) = cluster.ask(.read(group.part(.order))) else { throw CancellationError() }
         // No sequencer can deliver this number, because its body is nowhere.
