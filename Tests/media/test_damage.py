@@ -12,7 +12,6 @@ from harness.memory_s3 import MemoryS3
 from harness.nodes import MIB, Node, register
 from harness.operating import admin_request, run
 from harness.waiting import wait_for
-from operators.damage.harms import remove_folder
 
 from .stored import TUS, begin, flip, has_checked, lost_files, open_losses, overview, problems, start, upload
 
@@ -55,7 +54,8 @@ def test_a_running_node_fetches_what_is_damaged_or_removed(start_cluster):
     wait_for("the repairs", lambda: all(file.is_whole_at(first) for file in files))
     assert [file.get(first).body for file in files] == [file.content for file in files]
 
-    remove_folder(second.folder / "data/media")
+    # In one step, because the node would refill the folder while it is being emptied.
+    (second.folder / "data/media").rename(second.folder / "removed")
     wait_for("the folder", lambda: all(file.is_whole_at(second) for file in files))
     wait_for("a status without damage", lambda: not {"damagedFiles", "dataLost"} & set(problems(first)), 0.5)
 

@@ -52,20 +52,15 @@ def zero(path, span, random, older):
     return f"zeroed the page at {start}"
 
 
-def remove_folder(path):
-    """In one step, because a running node refills a folder while it is being emptied."""
-    shutil.rmtree(path.rename(path.with_name("removed")))
-
-
 def remove(path, span, random, older):
-    remove_folder(path) if path.is_dir() else path.unlink()
+    shutil.rmtree(path) if path.is_dir() else path.unlink()
     return "removed"
 
 
 def put_back(path, span, random, older):
     if path.is_dir():
         source = random.choice(older)
-        remove_folder(path)
+        shutil.rmtree(path)
         copy(source, path)
     else:
         source = random.choice([source for source in older if source.read_bytes() != path.read_bytes()])
