@@ -23,7 +23,7 @@ package struct StaleHomes: Sendable {
     private func correctClaim(at key: Address, in own: ClusterID) async throws {
         let here: any RegisterService = registers.pinned(to: own)
         guard let region = HomeMark(stored: try await here.perform(.read(key)).value())?.region, region != own,
-            !registers.otherRegions.contains(region)
+            !registers.otherRegions.contains(region), successors[region] == nil
         else { return }
         _ = try await here.carryOut(.change(key, .home(.claim(for: own, retired: [region])))).value()
     }
