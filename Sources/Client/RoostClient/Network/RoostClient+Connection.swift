@@ -89,6 +89,8 @@ extension RoostClient {
             case .online(let node):
                 connection = .catchingUp(node: node)
                 filesConnected()
+                // The nodes may have lost files meanwhile.
+                backupSchedule.changes = nil
             case .nodes(let listed): backgroundStep { try network.learn(listed, in: $0.history) }
             case .drained:
                 if case .catchingUp(let node) = connection { connection = .online(node: node) }
