@@ -259,6 +259,16 @@ class LostRegion(Globe):
         self.give_up()
         self.expect_closed_until_accepted(west, "bob")
 
+    def test_a_name_of_a_forgotten_region_is_free_after_the_link_of_a_new_one(self):
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        self.asia.kill()
+        self.restore(self.europe, "--alone")
+        africa = self.enterContext(self.cluster(2)).nodes[0]
+        self.link(self.europe, africa, "africa", "--own-name", "europe")
+        wait_until_linked([self.europe, africa])
+        person(self.europe, "bob")
+        self.assertEqual(self.home(africa, "bob"), "europe")
+
     def test_who_has_moved_into_an_unlinked_region_leaves_the_groups_too(self):
         west = found(self.ada, person(self.europe, "mover"))
         self.operate(self.europe, "user", "move", "mover", "--region", "asia")

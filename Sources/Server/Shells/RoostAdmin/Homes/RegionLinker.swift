@@ -63,6 +63,7 @@ struct RegionLinker: Sendable {
             }
         } else {
             try await join(link, dropping: conflicts, settling: nil)
+            try await loss.alignRestored(among: link.list)
         }
         let done = Link(list: link.list, new: link.new, hasBegun: true)
         var answer: RegionsAnswer = try await compare(done, for: nil)

@@ -49,7 +49,7 @@ struct RegionLoss: Sendable {
     func cover(_ list: [Region], bringsBack: Bool, _ change: (HolderSettlement?) async throws -> Void) async throws
         -> [String]?
     {
-        for region in list.active where try await calls.ask(region, RegionDesk.check, ()).findsLostNames != true {
+        for region in list.active where try await !findsLostNames(region) {
             try await change(nil)
             if await isUnfinished { try await withdraw(Loss.uncheckedRegion) }
             return nil
@@ -59,7 +59,8 @@ struct RegionLoss: Sendable {
         try await exchange.record(all, cause: Loss.uncheckedRegion)
         try await change(holders)
         var lost = LostData()
-        lost.accounts = try await patiently(list.isEmpty ? "roost reopen --alone" : "this command again") {
+        let remedy: String = list.isEmpty ? "roost reopen --alone" : "this command again"
+        lost.accounts = try await patiently("Nobody can sign up until it is complete: run \(remedy), in this region") {
             try await align(list)
             return try await accounts.listedNames().map(\.text).sorted()
         }
@@ -68,6 +69,19 @@ struct RegionLoss: Sendable {
         if !lost.accounts.isEmpty { try await exchange.record(lost, cause: Loss.lostRegion) }
         try await withdraw(Loss.uncheckedRegion)
         return lost.accounts
+    }
+
+    /// After the link of a new region. One that was restored alone still has the claims of regions that no list has.
+    func alignRestored(among list: [Region]) async throws {
+        for region in list.active where region.origin != region.id {
+            try await patiently("Sign-ups with such names can fail: run this command again") {
+                if try await findsLostNames(region) { try await align([region]) }
+            }
+        }
+    }
+
+    private func findsLostNames(_ region: Region) async throws -> Bool {
+        try await calls.ask(region, RegionDesk.check, ()).findsLostNames == true
     }
 
     /// Closes the losses with this cause, whichever node has recorded them. It releases no name.
@@ -101,7 +115,7 @@ struct RegionLoss: Sendable {
         return next
     }
 
-    private func patiently(_ remedy: String, _ work: () async throws -> [String]) async throws -> [String] {
+    private func patiently<Value>(_ advice: String, _ work: () async throws -> Value) async throws -> Value {
         var pauses: ArraySlice<Duration> = Self.pauses[...]
         while true {
             do {
@@ -110,7 +124,7 @@ struct RegionLoss: Sendable {
                 guard let pause = pauses.popFirst() else {
                     throw Denial.retry(
                         "the regions are changed, but the search for lost names has failed (\(Denial(any: error).text))."
-                            + " Nobody can sign up until it is complete: run \(remedy), in this region")
+                            + " \(advice)")
                 }
                 try await Task.sleep(for: pause)
             }
