@@ -17,7 +17,8 @@ extension ServerFrame {
                     window: Int(welcome.window), nodes: welcome.nodes,
                     endingDevices: welcome.endingDevices.map { .init($0) }, hasLargeGroups: welcome.largeGroups,
                     backupAt: WallTime(clamping: welcome.backupAtMs),
-                    restoredAt: WallTime(clamping: welcome.restoredAtMs)))
+                    restoredAt: WallTime(clamping: welcome.restoredAtMs), lostTimes: welcome.lostTimes.map { .init($0) }
+                ))
         case .accepted(let accepted):
             self = .accepted(
                 id: accepted.id, to: try address(accepted.to), stream: StreamID(accepted.stream),
@@ -116,6 +117,7 @@ extension Roost_V1_ServerFrame {
             proto.largeGroups = welcome.hasLargeGroups
             proto.backupAtMs = welcome.backupAt.milliseconds
             proto.restoredAtMs = welcome.restoredAt.milliseconds
+            proto.lostTimes = welcome.lostTimes.map { Roost_V1_LostTime($0) }
             kind = .welcome(proto)
         case .accepted(let id, let to, let stream, let number):
             var proto = Roost_V1_Accepted()
@@ -223,5 +225,22 @@ extension Roost_V1_Error {
         retryAfterMs = error.retryAfterMilliseconds
         because = error.because.rawValue
         if let seen = error.seen { self.seen = Roost_V1_Seen(seen) }
+    }
+}
+
+extension LostTime {
+    fileprivate init(_ proto: Roost_V1_LostTime) {
+        self.init(
+            backupAt: WallTime(clamping: proto.backupAtMs), restoredAt: WallTime(clamping: proto.restoredAtMs),
+            generation: Int(proto.generation))
+    }
+}
+
+extension Roost_V1_LostTime {
+    fileprivate init(_ time: LostTime) {
+        self.init()
+        backupAtMs = time.backupAt.milliseconds
+        restoredAtMs = time.restoredAt.milliseconds
+        generation = UInt32(clamping: time.generation)
     }
 }

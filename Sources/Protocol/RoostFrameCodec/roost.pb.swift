@@ -586,6 +586,27 @@ nonisolated struct Roost_V1_Welcome: Sendable {
   /// The time of that restore.
   var restoredAtMs: UInt64 = 0
 
+  /// The latest restore or rewind of each region, whatever the age of the device.
+  var lostTimes: [Roost_V1_LostTime] = []
+
+  var unknownFields = SwiftProtobuf.UnknownStorage()
+
+  init() {}
+}
+
+/// A time whose messages a region may have lost.
+nonisolated struct Roost_V1_LostTime: Sendable {
+  // SwiftProtobuf.Message conformance is added in an extension below. See the
+  // `Message` and `Message+*Additions` files in the SwiftProtobuf library for
+  // methods supported on all messages.
+
+  var backupAtMs: UInt64 = 0
+
+  var restoredAtMs: UInt64 = 0
+
+  /// How many backups in a row the region comes from, at least 1.
+  var generation: UInt32 = 0
+
   var unknownFields = SwiftProtobuf.UnknownStorage()
 
   init() {}
@@ -1727,7 +1748,7 @@ nonisolated extension Roost_V1_Hello: SwiftProtobuf.Message, SwiftProtobuf._Mess
 
 nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
   static let protoMessageName: String = _protobuf_package + ".Welcome"
-  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}device\0\u{1}node\0\u{1}window\0\u{3}body_bytes_max\0\u{3}unsent_messages_max\0\u{1}nodes\0\u{3}ending_devices\0\u{3}large_groups\0\u{3}backup_at_ms\0\u{3}restored_at_ms\0")
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{1}user\0\u{1}device\0\u{1}node\0\u{1}window\0\u{3}body_bytes_max\0\u{3}unsent_messages_max\0\u{1}nodes\0\u{3}ending_devices\0\u{3}large_groups\0\u{3}backup_at_ms\0\u{3}restored_at_ms\0\u{3}lost_times\0")
 
   mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
     while let fieldNumber = try decoder.nextFieldNumber() {
@@ -1746,6 +1767,7 @@ nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._Me
       case 9: try { try decoder.decodeSingularBoolField(value: &self.largeGroups) }()
       case 10: try { try decoder.decodeSingularUInt64Field(value: &self.backupAtMs) }()
       case 11: try { try decoder.decodeSingularUInt64Field(value: &self.restoredAtMs) }()
+      case 12: try { try decoder.decodeRepeatedMessageField(value: &self.lostTimes) }()
       default: break
       }
     }
@@ -1785,6 +1807,9 @@ nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._Me
     if self.restoredAtMs != 0 {
       try visitor.visitSingularUInt64Field(value: self.restoredAtMs, fieldNumber: 11)
     }
+    if !self.lostTimes.isEmpty {
+      try visitor.visitRepeatedMessageField(value: self.lostTimes, fieldNumber: 12)
+    }
     try unknownFields.traverse(visitor: &visitor)
   }
 
@@ -1800,6 +1825,47 @@ nonisolated extension Roost_V1_Welcome: SwiftProtobuf.Message, SwiftProtobuf._Me
     if lhs.largeGroups != rhs.largeGroups {return false}
     if lhs.backupAtMs != rhs.backupAtMs {return false}
     if lhs.restoredAtMs != rhs.restoredAtMs {return false}
+    if lhs.lostTimes != rhs.lostTimes {return false}
+    if lhs.unknownFields != rhs.unknownFields {return false}
+    return true
+  }
+}
+
+nonisolated extension Roost_V1_LostTime: SwiftProtobuf.Message, SwiftProtobuf._MessageImplementationBase, SwiftProtobuf._ProtoNameProviding {
+  static let protoMessageName: String = _protobuf_package + ".LostTime"
+  static let _protobuf_nameMap = SwiftProtobuf._NameMap(bytecode: "\0\u{3}backup_at_ms\0\u{3}restored_at_ms\0\u{1}generation\0")
+
+  mutating func decodeMessage<D: SwiftProtobuf.Decoder>(decoder: inout D) throws {
+    while let fieldNumber = try decoder.nextFieldNumber() {
+      // The use of inline closures is to circumvent an issue where the compiler
+      // allocates stack space for every case branch when no optimizations are
+      // enabled. https://github.com/apple/swift-protobuf/issues/1034
+      switch fieldNumber {
+      case 1: try { try decoder.decodeSingularUInt64Field(value: &self.backupAtMs) }()
+      case 2: try { try decoder.decodeSingularUInt64Field(value: &self.restoredAtMs) }()
+      case 3: try { try decoder.decodeSingularUInt32Field(value: &self.generation) }()
+      default: break
+      }
+    }
+  }
+
+  func traverse<V: SwiftProtobuf.Visitor>(visitor: inout V) throws {
+    if self.backupAtMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.backupAtMs, fieldNumber: 1)
+    }
+    if self.restoredAtMs != 0 {
+      try visitor.visitSingularUInt64Field(value: self.restoredAtMs, fieldNumber: 2)
+    }
+    if self.generation != 0 {
+      try visitor.visitSingularUInt32Field(value: self.generation, fieldNumber: 3)
+    }
+    try unknownFields.traverse(visitor: &visitor)
+  }
+
+  static func ==(lhs: Roost_V1_LostTime, rhs: Roost_V1_LostTime) -> Bool {
+    if lhs.backupAtMs != rhs.backupAtMs {return false}
+    if lhs.restoredAtMs != rhs.restoredAtMs {return false}
+    if lhs.generation != rhs.generation {return false}
     if lhs.unknownFields != rhs.unknownFields {return false}
     return true
   }

@@ -54,15 +54,18 @@ public enum ServerFrame: Equatable, Sendable {
         public var backupAt: WallTime
         /// The time of that restore. The nodes may have lost all that happened between the two times.
         public var restoredAt: WallTime
+        /// The latest restore or rewind of each region, whatever the age of the device.
+        public var lostTimes: [LostTime]
 
         /// Creates a `welcome`.
         public init(
             user: Address, device: DeviceID, node: String, window: Int, nodes: [String] = [],
             endingDevices: [Account.EndingDevice] = [], hasLargeGroups: Bool = false, backupAt: WallTime = 0,
-            restoredAt: WallTime = 0
+            restoredAt: WallTime = 0, lostTimes: [LostTime] = []
         ) {
             self.backupAt = backupAt
             self.restoredAt = restoredAt
+            self.lostTimes = lostTimes
             self.hasLargeGroups = hasLargeGroups
             self.nodes = nodes
             self.endingDevices = endingDevices

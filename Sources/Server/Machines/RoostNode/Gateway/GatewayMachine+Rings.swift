@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFrames
 import RoostMessages
 import RoostRing
 import RoostServerCore
@@ -25,9 +26,9 @@ extension GatewayMachine {
         receipts.resend(after: old, view, now: now, into: &actions)
     }
 
-    /// Has the clients of a region that has rewound connect again, because only `welcome` tells of the lost time.
+    /// Has all clients connect again if a region has lost data, because only `welcome` tells of the lost time.
     ///
-    /// All do if a region is retired. No owner would ever end the sessions of its travellers, and anybody's open
+    /// So they do if a region is retired. No owner would ever end the sessions of its travellers, and anybody's open
     /// streams may be ahead of the region that replaces it.
     private mutating func renewWelcomes(
         in ring: RingTable, after old: RingTable, now: Instant, into actions: inout [ShardAction]
@@ -35,13 +36,8 @@ extension GatewayMachine {
         guard !ring.hasRetiredRegion(since: old) else {
             return drain(reason: "a region was lost: connect again", spreadMilliseconds: 2000, now: now, into: &actions)
         }
-        let rewinds: [Restoration?] = ring.rewinds(since: old)
-        guard !rewinds.isEmpty else { return }
-        // These take the place of those that are being dismissed.
-        let tokens: [GatewayToken] = sessions.keys.filter { token in
-            !dismissals.isEmpty || sessions.user(of: token).map { rewinds.contains(view.restoration(of: $0)) } == true
-        }
-        dismiss(tokens, saying: ("the cluster has lost data: connect again", 2000), now: now, into: &actions)
+        guard !ring.lostTimes.allSatisfy(old.lostTimes.contains) else { return }
+        dismiss(sessions.keys, saying: ("the cluster has lost data: connect again", 2000), now: now, into: &actions)
     }
 
     /// Resets streams after the loss of a majority of their owners was accepted. Sessions may know positions that no

@@ -1,5 +1,6 @@
 import OrderedCollections
 import RoostCore
+import RoostFrames
 import RoostMessages
 import RoostRegions
 import RoostRegisters
@@ -153,9 +154,12 @@ extension RingTable {
     /// Whether a region of an older ring was unlinked, or replaced by a restored one.
     func hasRetiredRegion(since old: RingTable) -> Bool { !Set(old.activeRegions).isSubset(of: activeRegions) }
 
-    /// The rewinds of all regions that an older ring does not have.
-    func rewinds(since old: RingTable) -> [Restoration?] {
-        let known: [Restoration?] = [old.restoration] + old.regionSlots.map(\.restoration)
-        return ([restoration] + regionSlots.map(\.restoration)).filter { $0?.isRewind == true && !known.contains($0) }
+    /// The latest restore or rewind of each region.
+    var lostTimes: [LostTime] {
+        (hasRegions ? regionSlots.map(\.restoration) : [restoration]).compactMap { restoration in
+            guard let restoration, !restoration.isUnderWay else { return nil }
+            return LostTime(
+                backupAt: restoration.backupAt, restoredAt: restoration.restoredAt, generation: restoration.generation)
+        }
     }
 }

@@ -192,11 +192,12 @@ public struct SessionMachine: Sendable {
     ///   - hasLargeGroups: whether all nodes divide messages and answer `POST /v1/keys`.
     ///   - backupAt: when the backup began from which the device was restored; 0 if it was not.
     ///   - restoredAt: the time of that restore.
+    ///   - lostTimes: the latest restore or rewind of each region.
     ///   - actions: receives the resulting actions.
     public mutating func authenticated(
         user: Address, device: DeviceID, ownDevices: [DeviceID] = [], nodes: [String] = [],
         endingDevices: [Account.EndingDevice] = [], hasLargeGroups: Bool = false, backupAt: WallTime = 0,
-        restoredAt: WallTime = 0, into actions: inout [SessionAction]
+        restoredAt: WallTime = 0, lostTimes: [LostTime] = [], into actions: inout [SessionAction]
     ) {
         guard case .authenticating(_, let window) = state else { return }
         self.user = user
@@ -207,7 +208,7 @@ public struct SessionMachine: Sendable {
         state = .subscribing
         let welcome = ServerFrame.Welcome(
             user: user, device: device, node: nodeName, window: window, nodes: nodes, endingDevices: endingDevices,
-            hasLargeGroups: hasLargeGroups, backupAt: backupAt, restoredAt: restoredAt)
+            hasLargeGroups: hasLargeGroups, backupAt: backupAt, restoredAt: restoredAt, lostTimes: lostTimes)
         actions.append(.frame(.welcome(welcome)))
         actions.append(.subscribe(window: window))
     }

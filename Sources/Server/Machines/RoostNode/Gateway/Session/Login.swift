@@ -52,7 +52,8 @@ package struct Login {
             user: user, device: token.device, ownDevices: account.devices.map(\.id), nodes: view.nodesToTell(session),
             endingDevices: account.endingDevices(idleDays: idleDays),
             hasLargeGroups: view.ring.map { $0.clusterVersion >= EpochRecord.scaleVersion } ?? false,
-            backupAt: restoration?.backupAt ?? 0, restoredAt: restoration?.restoredAt ?? 0, into: &output)
+            backupAt: restoration?.backupAt ?? 0, restoredAt: restoration?.restoredAt ?? 0,
+            lostTimes: view.ring?.lostTimes ?? [], into: &output)
     }
 
     private var refusal: ErrorFrame {
