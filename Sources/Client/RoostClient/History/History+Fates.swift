@@ -24,6 +24,7 @@ extension History {
         if row["status"] as Int == Message.Status.failed.rawValue { fate.hasExpired = false }
         let shown = [Fate.Tick.delivered, .read].first { Message.Status($0).rawValue == row["status"] as Int }
         let mark = fate.mark(after: shown ?? .sent)
+        if mark == .tick(.sent), let loss = row["loss"] as Data?, try loss == Resends.storedLoss { return }
         guard try show(mark, on: id) else { return }
         if case .lost(.dropped, _) = mark, !fate.isInGroup {
             try DeletedReaders(self).doubt(row["conversation"], at: row["time"])

@@ -61,7 +61,8 @@ extension History {
     /// of reads on other devices while this one was away.
     package func limitUnread(to counts: [String: Int], upTo last: Message.ID) throws {
         // Restored nodes do not count the messages that their backup lacks.
-        let isCounted = try lostTime.map { "time NOT BETWEEN \($0.lowerBound) AND \($0.upperBound)" } ?? "1"
+        let isCounted =
+            try Restores(self).lostTime.map { "time NOT BETWEEN \($0.lowerBound) AND \($0.upperBound)" } ?? "1"
         for row in try rows("SELECT DISTINCT conversation FROM message WHERE isUnread = 1") {
             let conversation: String = row[0]
             // The nodes do not count messages whose lifetime has ended for them, but the person has not seen those.

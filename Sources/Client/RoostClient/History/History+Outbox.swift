@@ -31,9 +31,10 @@ extension History {
 
     /// A draft has a hash and a place. Both can change until it is sent.
     package func encrypted(_ draft: UInt64, hash: MessageID, _ key: StreamKey, _ number: StreamNumber) throws {
-        try run(
+        let count: Int = try run(
             "UPDATE outbox SET hash = ?, origin = ?, originNumber = ? WHERE draft = ?",
             [hash.data, key.column, Int64(remote: number), draft])
+        if count == 0 { try Resends(self).move(hash, to: key, number) }
     }
 
     /// A draft is on the nodes' disks. `time` is the one that readers see, if the nodes have told it.

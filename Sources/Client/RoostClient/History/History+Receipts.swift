@@ -21,7 +21,7 @@ extension History {
         func ofAll(_ steps: [GroupProgress.Step]) -> StreamNumber {
             steps.filter { $0.members >= progress.members }.map(\.upTo).max() ?? 0
         }
-        try setValue(GroupReach(progress), named: GroupReach.name(of: group))
+        try GroupReach(progress).save(of: group, in: self)
         try raise(
             [group, History.groupOrigin], deliveredUpTo: ofAll(progress.delivered), readUpTo: ofAll(progress.read))
     }
@@ -38,7 +38,8 @@ extension History {
             """
         let sent = [Int64(Message.Status.sent.rawValue), Int64(remote: max(deliveredUpTo, readUpTo))]
         let delivered = [Int64(Message.Status.delivered.rawValue), Int64(remote: readUpTo)]
-        let behind = try [sent, delivered].flatMap { try numbers(sql, stream + StatementArguments($0)) }
+        var behind = try [sent, delivered].flatMap { try numbers(sql, stream + StatementArguments($0)) }
+        behind += try numbers(sql + " AND loss = ?", stream + [Resends.failed, sent[1], try Resends.storedLoss])
         for id in behind.sorted() { try settle(id) }
     }
 

@@ -9,7 +9,9 @@ extension History {
     /// Takes a message that was decrypted. Each payload counts once.
     package func receive(_ content: Content, hash: MessageID, _ arrival: Arrival) throws {
         let isRead = try advance(arrival.position, in: arrival.conversation).isRead
-        guard try run("INSERT OR IGNORE INTO payload (hash) VALUES (?)", [hash.data]) > 0 else { return }
+        guard try run("INSERT OR IGNORE INTO payload (hash) VALUES (?)", [hash.data]) > 0 else {
+            return try Resends(self).receiveCopy(hash, arrival)
+        }
         try confirmOpened(hash, in: arrival.conversation)
         var placeholder = try placeholder(for: hash, arrival)
         if let id = placeholder, content.body == nil || content == .erasure {
@@ -59,6 +61,10 @@ extension History {
         if case .groupChanged(let change) = body {
             if let name = change.name { try setTitle(name, of: arrival.conversation) }
             try followWriters(change, in: arrival.conversation)
+            let gone: [String]? = change.event == .left ? [change.by] : change.event == .removed ? change.members : nil
+            if change.event == .dissolved || gone?.contains(user) == true {
+                try GroupReach.forget(arrival.conversation, in: self)
+            }
         }
         try report(id) { placeholder == nil ? .message($0) : .changed($0) }
     }

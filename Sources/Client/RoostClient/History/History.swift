@@ -18,6 +18,8 @@ package final class History {
         package var opened: [(hash: MessageID, conversation: String)] = []
         /// Messages whose content is gone.
         var removed: [Message.ID] = []
+        /// Conversations with a copy of a message that was read. The nodes count it as unread.
+        var reread: Set<String> = []
         /// Whether the nodes must be asked about the account of a reader.
         var hasDoubts = false
     }

@@ -15,6 +15,8 @@ extension RoostClient.Message {
             public static let newIdentity = Reason(rawValue: "newIdentity")
             /// No device of the reader could open it.
             public static let unreadable = Reason(rawValue: "unreadable")
+            /// A restore of the server may have lost it, and it could not be sent again. No readers are named.
+            public static let restored: Reason = Reason(rawValue: "restored")
 
             /// The reason's name.
             public let rawValue: String
@@ -37,6 +39,7 @@ extension RoostClient.Message {
             case .leftOut: "\(names) \(has) no room for more messages of groups"
             case .accountDeleted: "the account of \(names) was deleted"
             case .dropped: "it has not reached \(names)"
+            case .restored: "a restore of the server may have lost it"
             case .newIdentity: "\(names) \(has) a new identity"
             default: "\(names) could not open it"
             }

@@ -50,8 +50,8 @@ extension RoostClient {
             let input = link.take()
             if network.link === link, !input.frames.isEmpty {
                 backgroundStep { step in
-                    for case .welcome(let welcome) in input.frames where try step.history.receiveRestore(in: welcome) {
-                        machine?.repeatReads()
+                    for case .welcome(let welcome) in input.frames {
+                        try Restores(step.history).receive(welcome, &machine)
                     }
                     for frame in input.frames { machine?.received(frame, now: now) }
                 }

@@ -5,20 +5,20 @@ import RoostCore
 import RoostDevice
 import RoostEncryption
 
+/// The fields of all resources for keys. `Data` is written in base64.
+private struct Fields: Codable {
+    var entries: [Data]?
+    var entry: Data?
+    var password: String?
+    var prekey: Data?
+    var device: String?
+    var keys: Data?
+    var request: Data?
+    var answer: Data?
+}
+
 /// The machine's HTTP requests.
 extension RoostClient {
-    /// The fields of all resources for keys. `Data` is written in base64.
-    private struct Fields: Codable {
-        var entries: [Data]?
-        var entry: Data?
-        var password: String?
-        var prekey: Data?
-        var device: String?
-        var keys: Data?
-        var request: Data?
-        var answer: Data?
-    }
-
     func start(_ request: KeyRequest) {
         guard let link = network.link else { return }
         Task {

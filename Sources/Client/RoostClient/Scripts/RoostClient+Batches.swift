@@ -135,6 +135,9 @@ extension RoostClient {
         try read { try $0.keep(failure) }
     }
 
+    /// How many messages wait to be sent again after a restore.
+    package var repeatCount: Int { machine?.encryption.repeatCount ?? 0 }
+
     /// Whether a file of a script waits for its upload.
     package func hasBatchUploads() throws(Failure) -> Bool {
         try read { try $0.fileExchange() }.outgoing.contains { $0.copy?.batch != nil }

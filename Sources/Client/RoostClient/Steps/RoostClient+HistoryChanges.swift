@@ -11,6 +11,7 @@ extension RoostClient {
         case .encrypted(let draft, let hash, let key, let number): try history.encrypted(draft, hash: hash, key, number)
         case .sent(let draft, let hash, let time): try history.sent(draft, hash: hash, at: time)
         case .refused(let draft, _, let text): try history.refused(draft, reason: text)
+        case .notSentAgain(let hash): try Restores(history).giveUp(hash)
         case .echo(let hash, let place):
             try history.echoed(hash, Arrival(place, reader: user))
             // A group's message is read when all members have seen it, including its author.

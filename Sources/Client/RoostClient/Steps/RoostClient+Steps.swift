@@ -95,6 +95,7 @@ extension RoostClient {
             for (hash, conversation) in history.effects.opened {
                 if let address = Address(conversation) { machine?.reportOpened(hash, in: address) }
             }
+            for chat in Swift.exchange(&history.effects.reread, with: []) { try markRead(chat, upTo: 0, in: step) }
             history.effects.opened = []
             history.effects.removed = []
             history.effects.forgotten = []

@@ -97,6 +97,13 @@ extension DeviceMachine {
         perform(encryption.confirmMembers(of: group, now: wall, random: &random))
     }
 
+    /// The nodes may have lost these messages. Call it before their `welcome` is passed on, so that no retry overtakes.
+    public mutating func sendAgain(_ messages: Set<MessageID>) {
+        let (recipients, actions) = encryption.sendAgain(messages)
+        session.state.outbound.removeAll { Address($0.to).map(recipients.contains) == true }
+        perform(actions)
+    }
+
     /// The nodes have lost what the person has read. Call it before `drained`, which repeats the marks.
     public mutating func repeatReads() {
         // Each costs a question, of which a connection may ask 512 at once.

@@ -83,7 +83,7 @@ extension DeviceMachine {
 
     private mutating func sent(_ draft: DraftID, at: WallTime?) {
         if let id = encryption.composedMessage(draft) { step.history.append(.sent(draft, id, at: at)) }
-        perform(encryption.sent(draft, now: wall))
+        perform(encryption.sent(draft, at: at, now: wall))
     }
 
     /// An error can take back a message that an earlier event of the same step wanted to write.

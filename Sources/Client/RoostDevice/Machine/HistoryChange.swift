@@ -5,11 +5,14 @@ import RoostFrames
 /// A change of what the person sees.
 public enum HistoryChange: Equatable, Sendable {
     /// A draft has its id and its place in this device's stream. Both can change until it is `sent`.
+    /// A message that is sent again after a restore gets a new place.
     case encrypted(DraftID, MessageID, StreamKey, StreamNumber)
     /// A draft is on the disks of a majority. `at` is the time that readers see; `nil` if the nodes did not tell it.
     case sent(DraftID, MessageID, at: WallTime?)
     /// A draft will never be sent.
     case refused(DraftID, ErrorCode, text: String)
+    /// A message that a restore may have lost cannot be sent again.
+    case notSentAgain(MessageID)
     /// A message of this device has come back, from a group or as a note to oneself. This can precede `sent`.
     case echo(MessageID, Incoming.Place)
     /// The ticks of a stream of this account, from this device or another. They only rise. They can precede `sent` and

@@ -60,6 +60,7 @@ struct ConnectionState: Equatable, Sendable {
     var changeConflicts = 0
     /// The first entry of the last upload of the own chain.
     var uploadedFrom: Int?
+    var isUploadingChain: Bool = false
     /// Whether the nodes have the request to link this device.
     var isOffered = false
     /// When to ask for the answer to it.
@@ -69,6 +70,8 @@ struct ConnectionState: Equatable, Sendable {
     var groups = GroupLookups()
 
     var hasDrained: Bool { drainedAt != nil }
+    /// The backlog may delete a message. And its old view would tell readers that the chain's lost end will not come.
+    var maySendAgain: Bool { hasDrained && !isUploadingChain }
 }
 
 struct FetchedPrekeys: Equatable, Sendable {

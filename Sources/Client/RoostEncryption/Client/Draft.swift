@@ -9,6 +9,15 @@ struct Draft: Equatable, Sendable {
         var readers: [Reader]
     }
 
+    /// Whether readers may have the message from before a restore. It then keeps its id.
+    enum Turn: UInt8, Sendable {
+        case first = 0
+        /// It was posted, and no `sent` came.
+        case unconfirmed = 1
+        /// It was `sent`, and comes from its copy.
+        case again = 2
+    }
+
     let id: EncryptedSession.DraftID
     /// A user or a group.
     let to: Address
@@ -25,26 +34,26 @@ struct Draft: Equatable, Sendable {
     /// To a group: the version of the member list that this device must know first.
     var version: UInt32 = 0
     var posted: Posted?
+    /// Of the latest payload, if the draft is composed.
+    var seed: PayloadSeed?
+    var turn: Turn = .first
 
     /// Whether it is for the whole conversation, not for single devices.
     var isComposed: Bool { only == nil && slots == nil }
     var isForAllMembers: Bool { to.isGroup && isComposed }
+    var isWithdrawable: Bool { posted == nil && turn == .first }
     var isReport: Bool { only?.isEmpty == true && content.bytes.first == Report.format }
-}
 
-/// A message that was sent, for readers who could not decrypt it.
-struct SentCopy: Equatable, Sendable {
-    /// How long copies are kept.
-    static let lifetime = TimeSpan.days(14)
-    /// The maximum number of copies. The oldest ones are deleted first.
-    static let countMax = 2000
+    /// The seed to use again. Readers would raise an alarm for a view that no longer `fits`.
+    func keptSeed(if fits: (ChainView) -> Bool) -> PayloadSeed? {
+        seed.flatMap { turn != .first && fits($0.view) ? $0 : nil }
+    }
 
-    let message: MessageID
-    let to: Address
-    var readers: [Reader]
-    /// JSON.
-    let content: SecretBytes
-    let sentAt: WallTime
+    /// Its body has left the stream, so it is encrypted again.
+    mutating func takeBack() {
+        if posted != nil, seed != nil, turn == .first { turn = .unconfirmed }
+        posted = nil
+    }
 }
 
 /// A message that cannot be read yet.

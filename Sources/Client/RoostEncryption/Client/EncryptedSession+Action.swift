@@ -10,6 +10,8 @@ extension EncryptedSession {
         case post(Post)
         /// Nothing has to be sent: this is a note to oneself, and there is no other device.
         case completedLocally(DraftID, MessageID)
+        /// A message cannot be sent again, because its readers have changed.
+        case notSentAgain(MessageID)
         /// A draft will never be sent: its recipient does not exist, or this person is not in the group.
         case undeliverable(DraftID, to: Address)
         /// Show this message and keep it. Ignore it if the history has a message with this id.

@@ -137,7 +137,7 @@ extension EncryptedSession {
     /// The account has no chain yet, or the server was restored from a backup.
     mutating func uploadChain(from length: Int) {
         guard link.uploadedFrom != length else { return }
-        link.uploadedFrom = length
+        (link.uploadedFrom, link.isUploadingChain) = (length, true)
         do throws(Refused) {
             let entries = keys.ownChain.entries.isEmpty ? [try firstEntry()] : keys.ownChain.entries
             ask(.appendEntries(Array(entries.dropFirst(length).prefix(Self.entriesOfRequestMax)), at: length))
@@ -147,6 +147,7 @@ extension EncryptedSession {
     }
 
     mutating func uploadAnswered(_ answer: Answer, now: WallTime) {
+        link.isUploadingChain = false
         switch answer {
         case .done, .refused("CHANGED_MEANWHILE", _): fetchKeys(of: user)
         case .refused(_, let text): tell(.chainNotRestored(text))

@@ -282,10 +282,7 @@ extension EncryptedSession {
         // A view of the old chain can never agree with the new one.
         if people[self.user]?.mismatch?.to == user { changePerson(self.user) { $0.mismatch = nil } }
         // The server can make a new identity, so it must not be able to ask for what the old one got.
-        for index in copies.indices where copies[index].readers.contains(where: { $0.user == user }) {
-            copies[index].readers.removeAll { $0.user == user }
-            changes.insert(.copy(copies[index].message))
-        }
+        copies.removeReader(user)
         for index in drafts.indices where drafts[index].posted != nil || !drafts[index].isComposed {
             if drafts[index].to.user == user { drafts[index].only?.removeAll() }
             drafts[index].posted?.readers.removeAll { $0.user == user }

@@ -51,12 +51,30 @@ extension EncryptedSession {
         write(content, toGroup: group, slots: only.map { Reader(user: user, device: $0) }, renews: renews)
     }
 
+    /// The messages that can be sent again, oldest first.
+    public var keptMessages: [KeptMessage] { copies.messages(keys) }
+
+    /// How many messages wait to be sent again.
+    public var repeatCount: Int { drafts.count { $0.turn == .again } }
+
+    /// The nodes may have lost these messages, and any sender key. Call it before the connection begins.
+    ///
+    /// - Returns: The recipients whose streams must be dropped with all bodies, which are posted again in order.
+    public mutating func sendAgain(_ messages: Set<MessageID>) -> (recipients: Set<Address>, actions: [Action]) {
+        keys.retireSendingKeys()
+        drafts = copies.merging(messages, into: drafts)
+        let recipients: Set<Address> = Set(drafts.filter { $0.turn == .again }.map(\.to))
+        for index in drafts.indices where recipients.contains(drafts[index].to) {
+            drafts[index].takeBack()
+            changes.insert(.draft(drafts[index].id))
+        }
+        return (recipients, finish())
+    }
+
     /// Deletes what is kept of a message that has disappeared or was deleted.
     public mutating func forget(_ message: MessageID) -> [Action] {
-        if let index = copies.firstIndex(where: { $0.message == message }) {
-            copies.remove(at: index)
-            changes.insert(.copy(message))
-        }
+        let draft: DraftID? = copies.remove(message)
+        if let index = drafts.firstIndex(where: { $0.id == draft && $0.posted == nil }) { drop(index) }
         for waiting in unread where waiting.message == message { dropUnread(waiting.id) }
         return finish()
     }
@@ -69,7 +87,7 @@ extension EncryptedSession {
         let ids = ids.prefix(link.resent[peer, default: Budget(limit: Content.listMax)].take(ids.count, now: now))
         guard !ids.isEmpty else { return }
         for (index, id) in ids.enumerated() where !ids[..<index].contains(id) {
-            let copy = copies.first { $0.message == id && peer.wasAddressed($0.readers, in: $0.to) }
+            let copy = copies.all.first { $0.message == id && peer.wasAddressed($0.readers, in: $0.to) }
             let draft = drafts.first {
                 $0.posted?.message == id && peer.wasAddressed($0.posted?.readers ?? [], in: $0.to)
             }

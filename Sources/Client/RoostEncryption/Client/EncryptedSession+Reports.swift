@@ -79,7 +79,7 @@ extension EncryptedSession {
     {
         let budget = Budget(limit: EncryptedSession.reportFetchesMax)
         if report.state != .opened, reader != user, identity(of: reader) != nil,
-            !conversation.isGroup || copies.contains(where: { report.ids.contains($0.message) }),
+            !conversation.isGroup || copies.all.contains(where: { report.ids.contains($0.message) }),
             link.reportFetches[reader, default: budget].take(1, now: now) > 0
         {
             fetchKeys(of: reader)

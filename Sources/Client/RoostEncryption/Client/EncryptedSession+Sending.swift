@@ -109,7 +109,7 @@ extension EncryptedSession {
         let users = other == user ? [user] : [other, user]
         guard people[other]?.isBlocked != true, link.fetching.isDisjoint(with: users) else { return .waits }
         // The first backlog after a restore may tell of a lost identity.
-        guard !isUnchecked(user) else { return .waits }
+        guard !isUnchecked(user), draft.turn != .again || link.maySendAgain else { return .waits }
         // `STALE_KEYS` comes only once, and does not show a new identity. So each connection needs its own answers.
         if let missing = users.first(where: { link.fetched[$0] == nil || link.unanswered[$0] != nil }) {
             return link.refetchAt[missing] == nil ? .lacksKeys([missing]) : .waits
@@ -150,12 +150,17 @@ extension EncryptedSession {
             }
             return true
         }
+        let seed: PayloadSeed? = draft.keptSeed { $0.compare(with: keys.ownChain, keys[other].chain) == .same }
+        guard copies.allow(draft, with: seed, for: [other]) else {
+            refuse(draft)
+            return true
+        }
         let prekeys = checkedPrekeys(of: readers, renews: draft.renews, now: now)
         do throws(Refused) {
             let sealed = try keys.seal(
                 draft.content.bytes, to: draft.to, view: ChainView(of: keys.ownChain, keys[other].chain), for: readers,
-                renews: draft.renews, prekeys: prekeys, now: now,
-                random: &random)
+                renews: draft.renews, prekeys: prekeys, seed: seed, now: now, random: &random)
+            if draft.isComposed { drafts[index].seed = sealed.seed }
             drafts[index].posted = Draft.Posted(message: sealed.id, readers: [other, user].map(Reader.anyDevice))
             changes.insert(.draft(draft.id))
             output.transaction.append(
@@ -186,12 +191,13 @@ extension EncryptedSession {
     mutating func refuse(_ draft: Draft) {
         guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return }
         drop(index)
+        if let copy = copies.copy(for: draft) { return output.transaction.append(.notSentAgain(copy.message)) }
         if draft.isComposed { output.transaction.append(.undeliverable(draft.id, to: draft.to)) }
     }
 
     /// Deletes a draft that is not encrypted; `nil` if there is no such draft.
     public mutating func withdraw(_ id: DraftID) -> [Action]? {
-        guard let index = drafts.firstIndex(where: { $0.id == id && $0.posted == nil }) else { return nil }
+        guard let index = drafts.firstIndex(where: { $0.id == id && $0.isWithdrawable }) else { return nil }
         drop(index)
         return finish()
     }
@@ -204,18 +210,11 @@ extension EncryptedSession {
     // MARK: Answers of the nodes
 
     /// A posted message is on the disks of a majority.
-    public mutating func sent(_ id: DraftID, now: WallTime) -> [Action] {
+    public mutating func sent(_ id: DraftID, at storedAt: WallTime? = nil, now: WallTime) -> [Action] {
         guard let index = drafts.firstIndex(where: { $0.id == id }) else { return [] }
-        let draft = drafts[index]
+        copies.keep(drafts[index], storedAt: storedAt ?? now, now: now)
         drop(index)
-        if let posted = draft.posted, draft.isComposed {
-            copies.append(
-                SentCopy(
-                    message: posted.message, to: draft.to, readers: posted.readers, content: draft.content, sentAt: now)
-            )
-            changes.insert(.copy(posted.message))
-            dropOldCopies(now: now)
-        }
+        copies.dropOld(now: now, sparing: drafts)
         return finish()
     }
 
@@ -224,7 +223,7 @@ extension EncryptedSession {
         guard let index = drafts.firstIndex(where: { $0.id == id }) else { return [] }
         // It may have carried the sender key, so the next message makes a new one.
         if drafts[index].slots != nil { keys[drafts[index].to]?.ownKey = nil }
-        drop(index)
+        if drafts[index].turn == .again { refuse(drafts[index]) } else { drop(index) }
         return finish()
     }
 
@@ -247,12 +246,5 @@ extension EncryptedSession {
             fetchKeys(of: user)
         }
         return finish()
-    }
-
-    mutating func dropOldCopies(now: WallTime) {
-        let excess = copies.count - SentCopy.countMax
-        let old = copies.prefix { now.since($0.sentAt) >= SentCopy.lifetime }.count
-        for copy in copies.prefix(max(excess, old)) { changes.insert(.copy(copy.message)) }
-        copies.removeFirst(max(excess, old))
     }
 }

@@ -19,7 +19,7 @@ public struct EncryptedSession: Equatable, Sendable {
     public internal(set) var failures: [Refused.Code: Int] = [:]
 
     var drafts: [Draft] = []
-    var copies: [SentCopy] = []
+    var copies: SentCopies = SentCopies()
     var unread: [UnreadMessage] = []
     var people: [UserName: PersonState] = [:]
     /// Events and messages of groups that wait for a chain or for the member list, in order.
@@ -73,7 +73,7 @@ public struct EncryptedSession: Equatable, Sendable {
 
     /// Ends an event.
     mutating func finish() -> [Action] {
-        changes.formUnion(keys.takeChanges().map(SessionRecord.keys))
+        changes.formUnion(keys.takeChanges().map(SessionRecord.keys) + copies.takeChanges())
         defer {
             output = Output()
             changes = []
@@ -142,7 +142,7 @@ public struct EncryptedSession: Equatable, Sendable {
     private mutating func forgetOld(now: WallTime) {
         link.drainedAt = now
         keys.drained(now: now)
-        dropOldCopies(now: now)
+        copies.dropOld(now: now, sparing: drafts)
     }
 
     /// Does what is due. Call it about once a second.

@@ -45,6 +45,12 @@ extension KeyStore {
     public mutating func seal(
         _ content: [UInt8], toGroup group: Address, random: inout some Randomness
     ) throws(Refused) -> Sealed {
+        try seal(content, toGroup: group, seed: nil, random: &random)
+    }
+
+    mutating func seal(
+        _ content: [UInt8], toGroup group: Address, seed: PayloadSeed?, random: inout some Randomness
+    ) throws(Refused) -> Sealed {
         let keyring = try keyring(group)
         let members = keyring.members
         guard members.isAgreed else {
@@ -52,13 +58,13 @@ extension KeyStore {
         }
         guard var senderKey = keyring.ownKey else { throw Refused(.session, "prepare a sender key first") }
         let view = view(of: members)
-        let payloadKey = SecretBytes(random.bytes(32))
+        let seed: PayloadSeed = seed ?? PayloadSeed(key: SecretBytes(random.bytes(32)), view: view)
         let route = Route(from: own.user, device: own.device, to: group)
-        let payload = Payload(view: view, content: content).sealed(key: payloadKey, route: route)
-        let body = try GroupBody(payload, payloadKey: payloadKey, senderKey: &senderKey)
+        let payload = seed.payload(content, route: route)
+        let body = try GroupBody(payload, payloadKey: seed.key, senderKey: &senderKey)
         let readers = senderKey.holders.sorted()
         self[group]?.ownKey = senderKey
-        return Sealed(id: MessageID(ofPayload: payload), body: body.bytes, view: view, readers: readers)
+        return Sealed(id: MessageID(ofPayload: payload), body: body.bytes, view: view, readers: readers, seed: seed)
     }
 
     /// Decrypts a message to a group.

@@ -11,6 +11,7 @@ extension KeyStore {
         public let view: ChainView
         /// The devices that can read the message.
         public let readers: [Reader]
+        let seed: PayloadSeed
     }
 
     /// The devices that have to read a message: all of the recipient and the other ones of this account.
@@ -70,12 +71,13 @@ extension KeyStore {
     /// Encrypts a message to a person or a group, with a slot for each device that has a session or a prekey.
     mutating func seal(
         _ content: [UInt8], to address: Address, view: ChainView, for wanted: [Reader], renews: Bool,
-        prekeys: [Reader: CheckedPrekey], divides: Bool = false, now: WallTime, random: inout some Randomness
+        prekeys: [Reader: CheckedPrekey], divides: Bool = false, seed: PayloadSeed? = nil, now: WallTime,
+        random: inout some Randomness
     ) throws(Refused) -> Sealed {
         var next = self
-        let payloadKey = SecretBytes(random.bytes(32))
+        let seed: PayloadSeed = seed ?? PayloadSeed(key: SecretBytes(random.bytes(32)), view: view)
         let route = Route(from: own.user, device: own.device, to: address)
-        let payload = Payload(view: view, content: content).sealed(key: payloadKey, route: route)
+        let payload = seed.payload(content, route: route)
         var slots: [KeySlot] = []
         var readers: [Reader] = []
         for reader in wanted {
@@ -88,7 +90,7 @@ extension KeyStore {
             slots.append(
                 KeySlot(
                     for: reader.device, session: session.id, opening: session.opening, header: header,
-                    messageKey: messageKey, payload: payload, payloadKey: payloadKey))
+                    messageKey: messageKey, payload: payload, payloadKey: seed.key))
             next[reader.user].change(reader.device) { $0.change(session) }
             readers.append(reader)
         }
@@ -100,7 +102,7 @@ extension KeyStore {
             ? try DividedBody(slots: slots, for: readers, payload: payload).bytes
             : try PersonBody(slots: slots, payload: payload).bytes
         self = next
-        return Sealed(id: MessageID(ofPayload: payload), body: body, view: view, readers: readers)
+        return Sealed(id: MessageID(ofPayload: payload), body: body, view: view, readers: readers, seed: seed)
     }
 
     /// `nil` if the device has no prekey.

@@ -59,6 +59,9 @@ extension Draft: StoredValue {
         if try reader.readBool() { slots = try reader.readList() }
         version = try reader.readUInt32()
         posted = try reader.readOptional()
+        guard reader.left > 0 else { return }
+        seed = try reader.read(PayloadSeed.self)
+        turn = try ByteReader.require(Turn(rawValue: try reader.readByte()), "turn")
     }
 
     func write(to writer: inout ByteWriter) {
@@ -77,6 +80,9 @@ extension Draft: StoredValue {
         if let slots { writer.writeList(slots) }
         writer.writeFixed(version)
         writer.writeOptional(posted)
+        guard let seed else { return }
+        writer.write(seed)
+        writer.write(turn.rawValue)
     }
 }
 
@@ -86,6 +92,8 @@ extension SentCopy: StoredValue {
             message: try reader.read(), to: try reader.readAddress(), readers: try reader.readList(),
             content: try reader.read(),
             sentAt: try reader.readWallTime())
+        guard reader.left > 0 else { return }
+        source = Source(draft: try reader.readUInt64(), seed: try reader.read(), storedAt: try reader.readWallTime())
     }
 
     func write(to writer: inout ByteWriter) {
@@ -94,6 +102,10 @@ extension SentCopy: StoredValue {
         writer.writeList(readers)
         writer.write(content)
         writer.writeNumber(sentAt)
+        guard let source else { return }
+        writer.writeFixed(source.draft)
+        writer.write(source.seed)
+        writer.writeNumber(source.storedAt)
     }
 }
 

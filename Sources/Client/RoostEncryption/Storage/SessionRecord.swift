@@ -93,7 +93,7 @@ extension EncryptedSession {
         case .keys(let record): return keys.bytes(of: record)
         case .counter: writer.writeCounter(nextID)
         case .draft(let id): return EncryptedSession.bytes(drafts.first { $0.id == id })
-        case .copy(let message): return EncryptedSession.bytes(copies.first { $0.message == message })
+        case .copy(let message): return EncryptedSession.bytes(copies.all.first { $0.message == message })
         case .unread(let id): return EncryptedSession.bytes(unread.first { $0.id == id })
         case .person(let user): return EncryptedSession.bytes(people[user])
         case .groupItem(let id): return EncryptedSession.bytes(groupItems.values.joined().first { $0.id == id })
@@ -116,13 +116,14 @@ extension EncryptedSession {
         var keyRecords: [KeyRecord: [UInt8]] = [:]
         for case (.keys(let record), let bytes) in records { keyRecords[record] = bytes }
         keys = try KeyStore(keyRecords)
+        var sent: [SentCopy] = []
         for (record, bytes) in records {
             var reader = ByteReader(bytes)
             switch record {
             case .keys: continue
             case .counter: nextID = try reader.readCounter()
             case .draft: drafts.append(try reader.read())
-            case .copy: copies.append(try reader.read())
+            case .copy: sent.append(try reader.read())
             case .unread: unread.append(try reader.read())
             case .person(let user): people[user] = try reader.read()
             case .groupItem:
@@ -137,6 +138,6 @@ extension EncryptedSession {
         drafts.sort { $0.id < $1.id }
         unread.sort { $0.id < $1.id }
         groupItems = groupItems.mapValues { $0.sorted { $0.id < $1.id } }
-        copies.sort { $0.sentAt < $1.sentAt }
+        copies = SentCopies(sent)
     }
 }

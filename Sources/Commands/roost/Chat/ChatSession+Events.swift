@@ -54,7 +54,12 @@ extension ChatSession {
         case .request(let sender, _): note("\(sender) invites you to a group: /requests")
         case .notice(let notice):
             // A notice that is told again is stored again.
-            if loadedNotices.remove(notice) != nil, try await !client.notices().contains(notice) { return }
+            // That of a restore is stored only if the person has lost something.
+            if loadedNotices.remove(notice) != nil || notice == .databaseRestored,
+                try await !client.notices().contains(notice)
+            {
+                return
+            }
             try await show(notice)
         case .transfer(let transfer):
             status.transfer = transfer.progress

@@ -44,6 +44,7 @@ struct Listener {
             }
             try await saveFiles()
         case .notice(let notice):
+            if notice == .databaseRestored, try await !client.notices().contains(notice) { break }
             Output.warning(await client.explanation(of: notice))
             _ = try await client.takeNewNotices()
         case .request(let sender, _): Output.warning("\(sender) has sent a request: see /requests in roost chat")

@@ -112,6 +112,11 @@ extension EncryptedSession {
     private mutating func postToAll(
         _ draft: Draft, _ list: MemberList, now: WallTime, random: inout some Randomness
     ) -> Bool {
+        let seed: PayloadSeed? = draft.keptSeed { [.same, .older].contains(list.compare($0, with: keys.ownChain)) }
+        guard copies.allow(draft, with: seed, for: list.members) else {
+            refuse(draft)
+            return true
+        }
         let holders = keys[draft.to]?.ownKey?.holders ?? []
         let reachable = readers(in: list).filter {
             holders.contains($0) || prekey(of: $0) != nil
@@ -125,8 +130,9 @@ extension EncryptedSession {
                 }
                 postSlots(keys, list, now: now, random: &random)
             }
-            let sealed = try keys.seal(draft.content.bytes, toGroup: draft.to, random: &random)
-            post(sealed.body, sealed.id, of: draft, list, readers: list.members.map(Reader.anyDevice))
+            let sealed = try keys.seal(draft.content.bytes, toGroup: draft.to, seed: seed, random: &random)
+            post(
+                sealed.body, sealed.id, of: draft, list, readers: list.members.map(Reader.anyDevice), seed: sealed.seed)
             return true
         } catch {
             count(error.code)
@@ -163,10 +169,12 @@ extension EncryptedSession {
     }
 
     private mutating func post(
-        _ body: [UInt8], _ message: MessageID, of draft: Draft, _ list: MemberList, readers: [Reader]
+        _ body: [UInt8], _ message: MessageID, of draft: Draft, _ list: MemberList, readers: [Reader],
+        seed: PayloadSeed? = nil
     ) {
         guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return }
         let view = keys.view(of: list)
+        drafts[index].seed = seed
         drafts[index].posted = Draft.Posted(message: message, readers: readers)
         changes.insert(.draft(draft.id))
         output.transaction.append(

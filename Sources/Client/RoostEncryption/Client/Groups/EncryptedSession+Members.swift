@@ -89,14 +89,10 @@ extension EncryptedSession {
         for member in added { expectNewKeys(of: member) }
         let readers = added.map(Reader.anyDevice)
         for index in drafts.indices where drafts[index].to == group && drafts[index].isForAllMembers {
-            drafts[index].posted?.readers += readers
+            if drafts[index].turn != .again { drafts[index].posted?.readers += readers }
             changes.insert(.draft(drafts[index].id))
         }
-        for index in copies.indices
-        where copies[index].to == group && now.since(copies[index].sentAt) < EncryptedSession.crossingTime {
-            copies[index].readers += readers
-            changes.insert(.copy(copies[index].message))
-        }
+        copies.add(readers) { $0.to == group && now.since($0.sentAt) < EncryptedSession.crossingTime }
     }
 
     // MARK: Lists of the server

@@ -18,7 +18,8 @@ struct KeptWork {
         let uploads = try await client.pendingTransfers().filter {
             if case .upload = $0.id { $0.isDue } else { false }
         }
-        return Progress(entries: try keptEntries(), messages: try await client.unsentCount(), uploads: uploads)
+        let messages: Int = try await client.unsentCount() + client.repeatCount
+        return Progress(entries: try keptEntries(), messages: messages, uploads: uploads)
     }
 
     func isUploading() async throws -> Bool {

@@ -1,0 +1,135 @@
+import Foundation
+import GRDB
+import RoostCore
+import RoostEncryption
+
+/// The history's part in sending messages again: which ones go, their new places, and the mark of the others.
+struct Resends {
+    private typealias Message = RoostClient.Message
+
+    struct Choice {
+        var messages: Set<MessageID> = []
+        /// Whether readers may lack something that cannot be repeated.
+        var hasLost: Bool = false
+    }
+
+    static let sent: Int = Message.Status.sent.rawValue
+    static let failed: Int = Message.Status.failed.rawValue
+    private static let loss: Message.Loss = Message.Loss(reason: .restored, readers: [])
+    /// The clocks of the nodes differ, and a message may have been on its way to a member when the backup began.
+    private static let slack: Int64 = 60_000
+
+    private let history: History
+
+    init(_ history: History) { self.history = history }
+
+    /// Chooses what goes again, and marks the other messages of the `doubted` time that have one tick.
+    func choose(
+        from kept: [KeptMessage], undeliveredSince: Int64, deliveredSince: Int64, doubted: ClosedRange<Int64>
+    ) throws -> Choice {
+        var choice: Choice = Choice()
+        // A change has no tick. It has arrived if a later message has.
+        var reached: Set<Address> = []
+        for message in kept.reversed() where !message.content.isControl {
+            let status: Message.Status? = try row(message.id).flatMap { Message.Status(rawValue: $0["status"] ?? -1) }
+            // The person may have written a failed message again.
+            if status == .failed || status == .expired { continue }
+            if status == .delivered || status == .read { reached.insert(message.to) }
+            let isDelivered: Bool = status != .sent && reached.contains(message.to)
+            let time: Int64 = Int64(remote: message.storedAt)
+            guard time >= (isDelivered ? deliveredSince : undeliveredSince) - Resends.slack,
+                !isDelivered || message.hasFurtherDevices
+            else { continue }
+            let isRepeatable: Bool = try isRepeatable(message)
+            if isRepeatable { choice.messages.insert(message.id) }
+            if !isDelivered, doubted.contains(time), try !isRepeatable || isLate(message.content, doubted) {
+                choice.hasLost = true
+            }
+        }
+        let sql: String = "SELECT hash FROM message WHERE status = ? AND isLocal AND time BETWEEN ? AND ?"
+        for row in try history.rows(sql, [Resends.sent, doubted.lowerBound, doubted.upperBound]) {
+            guard let hash = MessageID(column: row[0]), !choice.messages.contains(hash) else { continue }
+            if try mark(hash, within: doubted) { choice.hasLost = true }
+        }
+        return choice
+    }
+
+    /// Readers apply these by the time at which they come, so they would also undo what has happened since.
+    private func isRepeatable(_ message: KeptMessage) throws -> Bool {
+        guard case .lifetime(let seconds) = message.content else { return message.content != .erasure }
+        return try history.numbers("SELECT lifetime FROM conversation WHERE id = ?", [message.to.text]) == [
+            Int64(seconds)
+        ]
+    }
+
+    /// Whether readers who have the target from its first turn refuse a change by now.
+    private func isLate(_ content: Content, _ doubted: ClosedRange<Int64>) throws -> Bool {
+        switch content {
+        case .edit(let target, _), .deletion(let target):
+            guard let row = try row(target), let window = content.changeTimeMilliseconds else { return false }
+            let time: Int64 = row["time"]
+            let isLostToo: Bool = row["status"] as Int? == Resends.sent && doubted.contains(time)
+            return try !isLostToo && history.nodeTime - Int64(window) > time
+        default: return false
+        }
+    }
+
+    private func row(_ hash: MessageID) throws -> Row? {
+        try history.rows("SELECT status, time FROM message WHERE hash = ? AND author = ?", [hash.data, history.user])
+            .first
+    }
+
+    // MARK: The mark
+
+    /// Returns whether the message has got the mark.
+    @discardableResult
+    func mark(_ hash: MessageID, within time: ClosedRange<Int64>) throws -> Bool {
+        let sql: String = """
+            SELECT id FROM message WHERE hash = ? AND +status = ? AND time BETWEEN ? AND ? AND text IS NOT NULL
+            AND conversation <> author
+            """
+        guard let id = try history.numbers(sql, [hash.data, Resends.sent, time.lowerBound, time.upperBound]).first
+        else {
+            return false
+        }
+        try history.run(
+            "UPDATE message SET status = ?, loss = ?, failure = ? WHERE id = ?",
+            [Resends.failed, try Resends.storedLoss, Resends.loss.description, id])
+        try history.report(id, as: RoostClient.Event.tick)
+        return true
+    }
+
+    /// The column `loss` of a marked message. A receipt ends the mark.
+    static var storedLoss: Data { get throws { try History.json(loss) } }
+
+    // MARK: New places
+
+    /// Receipts for an own message now refer to this place, or in a group to that of its echo.
+    func move(_ hash: MessageID, to key: StreamKey, _ number: StreamNumber) throws {
+        try history.run(
+            """
+            UPDATE message SET sentOn = ?1, sentNumber = ?2, origin = iif(origin = ?3, origin, ?1),
+            originNumber = iif(origin = ?3, originNumber, ?2) WHERE hash = ?4 AND author = ?5
+            """, [key.column, Int64(remote: number), History.groupOrigin, hash.data, history.user])
+    }
+
+    /// A message has come a second time. Its author now watches the new place, so read marks must stop there.
+    func receiveCopy(_ hash: MessageID, _ arrival: Arrival) throws {
+        let sql: String = "SELECT id FROM message WHERE hash = ? AND +conversation = ? AND author = ?"
+        guard let id = try history.numbers(sql, [hash.data, arrival.conversation, arrival.author]).first else { return }
+        try history.run(
+            "UPDATE message SET stream = ?1, number = ?2, originNumber = iif(origin = ?3, ?2, originNumber) WHERE id = ?4",
+            [
+                try history.streamID(of: arrival.position), Int64(remote: arrival.position.number), History.groupOrigin,
+                id,
+            ])
+        if let origin = arrival.origin {
+            try move(hash, to: origin.key, origin.number)
+            try history.settle(id)
+        }
+        let unread: String = "SELECT id FROM message WHERE conversation = ? AND isUnread = 1 LIMIT 1"
+        if try history.numbers(unread, [arrival.conversation]).isEmpty {
+            history.effects.reread.insert(arrival.conversation)
+        }
+    }
+}

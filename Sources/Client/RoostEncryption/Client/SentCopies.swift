@@ -1,0 +1,138 @@
+import RoostCore
+
+/// A message that was sent, for readers who could not decrypt it, or whose nodes have lost it.
+struct SentCopy: Equatable, Sendable {
+    /// What it takes to send the message again under its id.
+    struct Source: Equatable, Sendable {
+        let draft: EncryptedSession.DraftID
+        let seed: PayloadSeed
+        /// When it was last `sent`, by the nodes' clock if they have told it.
+        var storedAt: WallTime
+    }
+
+    /// How long copies are kept.
+    static let lifetime: TimeSpan = .days(14)
+    /// The maximum number of copies. The oldest ones are deleted first.
+    static let countMax: Int = 2000
+
+    let message: MessageID
+    let to: Address
+    var readers: [Reader]
+    /// JSON.
+    let content: SecretBytes
+    let sentAt: WallTime
+    /// Release 0.7 kept none.
+    var source: Source?
+}
+
+/// A sent message that this device can send again under its id.
+public struct KeptMessage: Sendable {
+    /// Its id.
+    public let id: MessageID
+    /// Its conversation.
+    public let to: Address
+    /// What it says.
+    public let content: Content
+    /// When it was last `sent`.
+    public let storedAt: WallTime
+    /// Whether a reader or the author has several devices. A receipt speaks for only one of them.
+    public let hasFurtherDevices: Bool
+}
+
+/// The copies of a device, oldest first, and who may still get each.
+struct SentCopies: Equatable, Sendable {
+    private(set) var all: [SentCopy]
+    private var changed: [MessageID] = []
+
+    init(_ copies: [SentCopy] = []) {
+        all = copies.sorted { ($0.sentAt, $0.source?.draft ?? 0) < ($1.sentAt, $1.source?.draft ?? 0) }
+    }
+
+    mutating func takeChanges() -> [SessionRecord] { exchange(&changed, with: []).map(SessionRecord.copy) }
+
+    /// A draft is `sent`. A second turn gives its copy neither more time nor more readers.
+    mutating func keep(_ draft: Draft, storedAt: WallTime, now: WallTime) {
+        guard let posted = draft.posted, draft.isComposed else { return }
+        changed.append(posted.message)
+        if draft.turn == .again {
+            if let index = all.firstIndex(where: { $0.message == posted.message }) {
+                all[index].source?.storedAt = storedAt
+            }
+            return
+        }
+        all.append(
+            SentCopy(
+                message: posted.message, to: draft.to, readers: posted.readers, content: draft.content, sentAt: now,
+                source: draft.seed.map { SentCopy.Source(draft: draft.id, seed: $0, storedAt: storedAt) }))
+    }
+
+    /// Returns the id of the message's draft.
+    mutating func remove(_ message: MessageID) -> EncryptedSession.DraftID? {
+        guard let index = all.firstIndex(where: { $0.message == message }) else { return nil }
+        changed.append(message)
+        return all.remove(at: index).source?.draft
+    }
+
+    /// Spares those that are being sent again.
+    mutating func dropOld(now: WallTime, sparing drafts: [Draft]) {
+        let old: Int = all.prefix { now.since($0.sentAt) >= SentCopy.lifetime }.count
+        let count: Int = max(all.count - SentCopy.countMax, old)
+        guard count > 0 else { return }
+        let spared: Set<EncryptedSession.DraftID?> = Set(drafts.lazy.filter { $0.turn == .again }.map(\.id))
+        for index in (0..<count).reversed() where !spared.contains(all[index].source?.draft) {
+            changed.append(all.remove(at: index).message)
+        }
+    }
+
+    // MARK: Readers
+
+    mutating func add(_ readers: [Reader], where isConcerned: (SentCopy) -> Bool) {
+        for index in all.indices where isConcerned(all[index]) {
+            all[index].readers += readers
+            changed.append(all[index].message)
+        }
+    }
+
+    mutating func removeReader(_ user: UserName) {
+        for index in all.indices where all[index].readers.contains(where: { $0.user == user }) {
+            all[index].readers.removeAll { $0.user == user }
+            changed.append(all[index].message)
+        }
+    }
+
+    // MARK: Sending again
+
+    func messages(_ keys: KeyStore) -> [KeptMessage] {
+        all.compactMap { copy in
+            copy.source.map { source in
+                KeptMessage(
+                    id: copy.message, to: copy.to, content: Content(copy.content.bytes), storedAt: source.storedAt,
+                    hasFurtherDevices: copy.readers.contains { keys[$0.user].chain.readers.count > 1 })
+            }
+        }
+    }
+
+    /// Puts messages back among the drafts. Their old ids place them before all that was written later.
+    func merging(_ messages: Set<MessageID>, into drafts: [Draft]) -> [Draft] {
+        let waiting: Set<EncryptedSession.DraftID> = Set(drafts.map(\.id))
+        let again: [Draft] = all.compactMap { copy in
+            guard messages.contains(copy.message), let source = copy.source, !waiting.contains(source.draft) else {
+                return nil
+            }
+            return Draft(
+                id: source.draft, to: copy.to, content: copy.content, isControl: false,
+                lifetimeSeconds: Content(copy.content.bytes).lifetimeSeconds, seed: source.seed, turn: .again)
+        }
+        return (drafts + again).sorted { $0.id < $1.id }
+    }
+
+    /// The copy from which a draft comes.
+    func copy(for draft: Draft) -> SentCopy? {
+        draft.turn == .again ? all.first { $0.source?.draft == draft.id } : nil
+    }
+
+    /// A copy leaves only under its id, and only if all who would get it were meant to.
+    func allow(_ draft: Draft, with seed: PayloadSeed?, for users: [UserName]) -> Bool {
+        draft.turn != .again || seed != nil && Set(users).isSubset(of: copy(for: draft)?.readers.map(\.user) ?? [])
+    }
+}

@@ -1,0 +1,86 @@
+import Foundation
+import RoostCore
+import RoostEncryption
+import Testing
+
+/// The server loses a message that it has confirmed.
+@Suite struct SendingAgainTests {
+    private let server = HostileServer()
+    private let alice: HostileServer.Device
+    private let bob: HostileServer.Device
+
+    init() throws {
+        alice = try server.logIn("alice")
+        bob = try server.logIn("bob")
+        try server.createGroup(by: alice)
+        try add(bob)
+    }
+
+    private func add(_ new: HostileServer.Device) throws {
+        try server.edit(.add([Address(new.user)]), by: alice, server.signature(of: alice, adding: new))
+    }
+
+    private func lose(to chat: Address) throws -> MessageID {
+        bob.tamper = { _ in nil }
+        try server.send(.text("lost"), from: alice, to: chat)
+        bob.tamper = { $0 }
+        return try #require(alice.session.keptMessages.last).id
+    }
+
+    /// The device is killed as soon as it has heard of the restore.
+    private func restore(_ id: MessageID, backlog: () throws -> Void = {}) throws {
+        try server.pass(to: alice) { session, _, _ in session.sendAgain([id]).actions }
+        try server.restart(alice, backlog: backlog)
+        try server.wait(seconds: 1)
+    }
+
+    @Test(arguments: [false, true])
+    func `it keeps its id, and comes before one that was on its way`(isInGroup: Bool) throws {
+        let chat = isInGroup ? server.address : Address(bob.user)
+        let lost = try lose(to: chat)
+        server.confirms = false
+        try server.send(.text("later"), from: alice, to: chat)
+        let later = try #require(alice.posts.last).message
+        try restore(lost)
+        server.confirms = true
+        try restore(lost)
+        #expect(bob.actions.compactMap { if case .show(let shown) = $0 { shown.id } else { nil } } == [lost, later])
+        #expect(alice.session.keptMessages.count { $0.id == lost } == 1 && bob.session.failures.isEmpty)
+    }
+
+    @Test func `a deletion in the backlog stops it`() throws {
+        let lost = try lose(to: Address(bob.user))
+        try restore(lost) { try server.pass(to: alice) { session, _, _ in session.forget(lost) } }
+        #expect(bob.shown.isEmpty && alice.session.draftCount == 0)
+    }
+
+    @Test func `a later member does not get it`() throws {
+        let lost = try lose(to: server.address)
+        try server.wait(seconds: 11)
+        let carol = try server.logIn("carol")
+        try add(carol)
+        try restore(lost)
+        #expect(carol.shown.isEmpty && alice.actions.contains(.notSentAgain(lost)))
+    }
+
+    @Test func `a new identity does not get it`() throws {
+        let lost = try lose(to: Address(bob.user))
+        server.devices.removeAll { $0 === bob }
+        server.chains[bob.user] = nil
+        let next = try server.logIn("bob")
+        try restore(lost)
+        #expect(next.shown.isEmpty && alice.actions.contains(.notSentAgain(lost)))
+    }
+
+    @Test func `the first formats of a copy with its seed and of its draft are read`() throws {
+        let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
+        let samples: [SessionRecord: String] = [
+            .copy(MessageID(ofPayload: [])): "seeded-copy", .draft(0): "second-turn",
+        ]
+        for (record, name) in samples {
+            alice.records[record] = Array(try Data(contentsOf: tests.appending(path: "released/records/\(name)")))
+        }
+        let session = try EncryptedSession(alice.records)
+        #expect(session.repeatCount == 1 && session.keptMessages.contains { $0.content == .text("lost") })
+    }
+}
