@@ -34,6 +34,10 @@ def ready(chat: Chat) -> Chat:
     return chat
 
 
+def wait_until_back(chat: Chat) -> None:
+    wait_for("the next connection", lambda: chat.output.read_text().count("* connected to") > 1)
+
+
 def leave(chat: Chat) -> None:
     chat.enter("/quit")
     chat.process.wait()
@@ -67,7 +71,7 @@ def test_messages_to_a_former_holder_wait_for_the_person(start_cluster, person, 
 
     former = person("erin", node, registers=False)
     for chat in alice, bob:
-        chat.prints("was restored from")
+        wait_until_back(chat)
         chat.enter("secret")
         chat.prints(WARNING)
     # This follows her warning to the tablet on the same stream.
@@ -87,6 +91,7 @@ def test_messages_to_a_former_holder_wait_for_the_person(start_cluster, person, 
         assert "alice> secret" not in former.output.read_text()
         tablet.enter("/trust erin")
         former.prints("alice> secret")
+        assert "greets the later one" not in former.output.read_text()
 
 
 @pytest.mark.parametrize("loss", [CutLogs, OlderBackup])
@@ -99,7 +104,7 @@ def test_a_name_that_is_given_out_after_the_loss_gets_its_messages(start_cluster
     alice.enter("in the lost time")
     former.prints("in the lost time")
     point.strike()
-    alice.prints("was restored from")
+    wait_until_back(alice)
     alice.enter("afterwards")
     former.prints("afterwards")
 

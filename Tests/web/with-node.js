@@ -13,6 +13,7 @@ try {
     await import("./device/groups.test.js");
     await import("./device/attacks.test.js");
     await import("./device/going-back.test.js");
+    await import("./device/sending-again.test.js");
     await import("./device/swift.test.js");
     await import("./device/crashes.test.js");
     const { passed, failed } = await runTests(console.log, process.argv[3]);

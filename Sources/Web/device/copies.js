@@ -10,7 +10,26 @@ const copiesMax = 2000;
 /** @param {State} state @param {Omit<import("./state.js").Copy, "atMs">} copy */
 export function keepCopy(state, copy) {
     state.copies.set(copy.id, { ...copy, atMs: state.nowMs });
-    if (state.copies.size > copiesMax) state.copies.delete(state.copies.all[0].id);
+    for (const { id } of state.copies.all.slice(0, -copiesMax)) if (!state.drafts.get(id)) state.copies.delete(id);
+}
+
+/**
+ * A copy leaves only under its id, and only if all who would get it were meant to. Otherwise its draft is refused.
+ *
+ * @param {State} state
+ * @param {import("./state.js").Draft} draft
+ * @param {string[]} users
+ * @param {(view: import("./state.js").View) => Promise<string>} compare Readers would warn of a view that differs.
+ * @returns {Promise<{ seed?: import("./state.js").Seed } | undefined>} The seed to use again, if the draft may leave.
+ */
+export async function admit(state, { id, turn, seed }, users, compare) {
+    const fits = turn && seed && ["same", "older"].includes(await compare(seed.view));
+    if (turn !== "again") return fits ? { seed } : {};
+    const readers = new Set(state.copies.get(id)?.readers);
+    if (fits && users.every((user) => readers.has(user))) return { seed };
+    state.drafts.delete(id);
+    state.updates.push({ type: "refused", id, code: "READERS_CHANGED" });
+    return undefined;
 }
 
 /**
@@ -37,5 +56,7 @@ export function changeReaders({ drafts, copies, nowMs }, change) {
 
 /** @param {State} state */
 export function forgetOldCopies(state) {
-    for (const { id, atMs } of state.copies.all) if (state.nowMs >= atMs + copyLifetimeMs) state.copies.delete(id);
+    for (const { id, atMs } of state.copies.all) {
+        if (state.nowMs >= atMs + copyLifetimeMs && !state.drafts.get(id)) state.copies.delete(id);
+    }
 }

@@ -164,7 +164,7 @@ export class Device {
             case "drained": return (this.#hasDrained = true);
             case "tick": return state.updates.push({ type: "progress", id: action.id, fields: { tick: action.tick } });
             case "sent":
-                sent(state, action.id);
+                sent(state, action.id, action.sentAtMs);
                 if (action.sentAtMs) this.#setClock(action.sentAtMs);
                 return state.updates.push(action, { type: "progress", id: action.id, fields: { tick: ticks.sent } });
             case "refused":
@@ -197,7 +197,7 @@ export class Device {
     /** @param {any} welcome */
     #takeRestore({ backupAtMs = 0, restoredAtMs }) {
         if (!restoredAtMs || restoredAtMs === this.state.self.lostMs?.[1]) return;
-        this.state.changeSelf({ lostMs: [backupAtMs, restoredAtMs], isRestoreNew: true });
+        this.state.changeSelf({ lostMs: [backupAtMs, restoredAtMs] });
         this.session.repeatReads();
     }
 

@@ -26,8 +26,11 @@ export const firstEntry = async ({ own }) => makeEntry(await emptyChain(own.user
 export async function uploadChain(state, from) {
     const { entries } = await state.chain(state.user);
     const missing = entries.length > 0 ? entries.slice(from, from + 64) : [await firstEntry(state)];
-    state.request("PUT", `me/keys/${from}`, { entries: missing.map(toBase64) }, ({ code }) =>
-        (code ? fetchLater : fetchKeys)(state, state.user));
+    state.link.isUploadingChain = true;
+    state.request("PUT", `me/keys/${from}`, { entries: missing.map(toBase64) }, ({ code }) => {
+        state.link.isUploadingChain = false;
+        (code ? fetchLater : fetchKeys)(state, state.user);
+    });
     return false;
 }
 

@@ -135,7 +135,8 @@ export function resend(state, reader, to, ids) {
     const asked = (state.mayRepeat(asker, 10 * minute) ? 0 : state.link.resent.get(asker) ?? 0) + (ids.length || 1);
     state.link.resent.set(asker, asked);
     if (asked > idsMax) return;
-    const unsent = state.drafts.all.flatMap((one) => (one.posted && !one.only ? { ...one, ...one.posted } : []));
+    const unsent = state.drafts.all
+        .flatMap((one) => (one.posted && !one.only && one.turn !== "again" ? { ...one, ...one.posted } : []));
     const copies = [...state.copies.all, ...unsent];
     for (const message of new Set(ids.map(toBase64))) {
         const copy = copies.find((one) => one.message === message && one.readers.includes(reader.user));

@@ -3,6 +3,7 @@ import { openGroupMessage, readGroupBody, sealGroupMessage } from "../encryption
 import { Refused } from "../encryption/refused.js";
 import { believable, prepareSenderKey, readerName, senderKeyId } from "../encryption/sender-key.js";
 import { compareMembers } from "../encryption/views.js";
+import { admit } from "./copies.js";
 import { write } from "./drafts.js";
 import { fetchGroup, fetchKeys, hasPrekeys, isFresh, needKeys, outdate } from "./fetching.js";
 import { agreeToGroup, setList } from "./groups.js";
@@ -61,6 +62,9 @@ export async function sealForGroup(state, draft) {
         return undefined;
     }
     if (only) return sealSlots(state, draft, listed, members);
+    const chain = await state.chain(own.user);
+    const admitted = await admit(state, draft, members.members, (view) => compareMembers(view, chain, members));
+    if (!admitted) return undefined;
 
     // A device can have the key from another device of its account, so every removal counts.
     const removals = trusted.reduce((sum, user) => sum + (state.contacts.get(user)?.chain.removed.size ?? 0), 0);
@@ -75,8 +79,7 @@ export async function sealForGroup(state, draft) {
     shareKey(state, to, reachable);
     if (state.drafts.all.some((other) => other.to === to && other.only && !other.posted)) return undefined;
 
-    const chain = await state.chain(own.user);
-    const sealed = await sealGroupMessage({ own, chain, members, senderKey, content: draft.json, random });
+    const sealed = await sealGroupMessage({ own, chain, members, senderKey, content: draft.json, random, ...admitted });
     state.groups.change(to, { ownKey: sealed.senderKey });
     return { ...sealed, readers: trusted, other: members.version };
 }

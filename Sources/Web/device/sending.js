@@ -2,8 +2,9 @@ import { formats } from "../encryption/body.js";
 import { toBase64 } from "../encryption/bytes.js";
 import { isControl, lifetimeOf, readContent } from "../encryption/content.js";
 import { isRenewalDue } from "../encryption/sessions.js";
+import { compareChains } from "../encryption/views.js";
 import { ticks } from "../history/ticks.js";
-import { keepCopy } from "./copies.js";
+import { admit, keepCopy } from "./copies.js";
 import { write } from "./drafts.js";
 import { fetchKeys, isFresh, needKeys } from "./fetching.js";
 import { isUnchecked } from "./going-back.js";
@@ -49,7 +50,7 @@ export function compose(state, to, content) {
  */
 export async function sealDrafts(state, isPaused, post) {
     if (!state.link.isOnline || !state.isListed) return;
-    const unposted = () => state.drafts.all.filter(({ posted }) => !posted);
+    const unposted = () => state.drafts.all.filter(({ posted }) => !posted).sort((a, b) => a.id - b.id);
     const drafts = unposted();
     const waiting = new Set();
     for (const draft of drafts) {
@@ -74,7 +75,7 @@ export async function sealDrafts(state, isPaused, post) {
         const message = toBase64(sealed.id);
         const content = readContent(draft.json);
         const lifetimeS = lifetimeOf(content);
-        state.drafts.change(draft.id, { posted: { message, readers: sealed.readers } });
+        state.drafts.change(draft.id, { posted: { message, readers: sealed.readers }, seed: sealed.seed });
         state.updates.push({ type: "progress", id: draft.id, fields: { message } });
         post(draft, {
             body: sealed.body, seen: { own: (await state.chain(state.user)).entries.length, other: sealed.other },
@@ -92,28 +93,38 @@ async function sealForPerson(state, draft) {
     const { link, user } = state;
     // The first backlog after a restore may tell of a lost identity.
     if (state.isBlocked(to) || isUnchecked(state, user)) return undefined;
+    // The backlog may delete a message. And its old view would tell readers that the chain's lost end will not come.
+    if (draft.turn === "again" && (link.drainedAtMs === undefined || link.isUploadingChain)) return undefined;
     if (state.people.get(to)?.hasGoneBack) return void needKeys(state, to);
     // `STALE_KEYS` does not show a new identity.
     const asks = link.keyless.has(to) || !isFresh(state, to);
     if (asks) needKeys(state, to);
     if (link.fetching.has(to) || link.fetching.has(user) || !state.contacts.get(to)) return undefined;
     if (asks && (link.keyless.has(to) || !link.refetchAtMs.has(to))) return undefined;
+    const admitted = await admit(state, draft, [to],
+        async (view) => compareChains(view, await state.chain(user), await state.chain(to)));
+    if (!admitted) return undefined;
     const readers = state.readers(to, user);
-    if (readers.length > 0) return sealSlots(state, draft, readers);
+    if (readers.length > 0) return sealSlots(state, draft, readers, undefined, admitted.seed);
     // This is a note to oneself, and there is no other device.
     state.drafts.delete(id);
+    if (draft.turn === "again") return undefined;
     const message = toBase64(state.random.bytes(16));
     state.updates.push({ type: "progress", id, fields: { tick: ticks.sent, message } });
     return undefined;
 }
 
-/** @param {State} state @param {number} id */
-export function sent(state, id) {
+/** @param {State} state @param {number} id @param {number} [sentAtMs] */
+export function sent(state, id, sentAtMs) {
     const draft = state.drafts.get(id);
     state.drafts.delete(id);
     if (draft) state.link.full.delete(draft.to);
     if (!draft?.posted || draft.only || draft.isAnnouncement || draft.isForgotten) return;
-    keepCopy(state, { id, to: draft.to, json: draft.json, ...draft.posted });
+    const { to, json, seed, turn, posted } = draft;
+    const storedAtMs = sentAtMs || state.nowMs + state.self.clockMs;
+    // A second turn gives the copy neither more time nor more readers.
+    if (turn !== "again") keepCopy(state, { id, to, json, seed, storedAtMs, ...posted });
+    else if (state.copies.get(id)) state.copies.change(id, { storedAtMs });
 }
 
 /**

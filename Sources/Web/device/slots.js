@@ -10,7 +10,8 @@ import { codeOf } from "./state.js";
 /** @typedef {import("./state.js").Draft} Draft */
 /** @typedef {import("./state.js").Incoming} Incoming */
 /** @typedef {import("./state.js").Reader} Reader */
-/** @typedef {{ body: Uint8Array, id: Uint8Array, readers: string[], other: number }} Sealed */
+/** @typedef {import("./state.js").Seed} Seed */
+/** @typedef {{ body: Uint8Array, id: Uint8Array, readers: string[], other: number, seed: Seed }} Sealed */
 
 /** @param {State} state @param {Reader} reader */
 export const sessionsWith = (state, { user, device }) => state.contacts.get(user)?.sessions.get(device) ?? [];
@@ -25,9 +26,11 @@ export const hasSession = (state, reader) => !!sessionToSend(sessionsWith(state,
  * @param {Draft} draft
  * @param {Reader[]} listed The devices that may read it.
  * @param {import("../encryption/members.js").Members} [members] If it goes to a group.
+ * @param {Seed} [seed]
  * @returns {Promise<Sealed | undefined>}
  */
-export async function sealSlots(state, { id, to, json: content, only, renew, waitsUntilMs = 0 }, listed, members) {
+export async function sealSlots(state, draft, listed, members, seed) {
+    const { id, to, json: content, only, renew, waitsUntilMs = 0 } = draft;
     const { own, link, nowMs, random } = state;
     const names = only?.map(readerName);
     const readers = listed.filter((reader) => names?.includes(readerName(reader)) ?? true);
@@ -35,7 +38,7 @@ export async function sealSlots(state, { id, to, json: content, only, renew, wai
     const prekeys = new Map(readers.map(({ user }) => [user, link.fetched.get(user)?.prekeys ?? new Map()]));
     const contacts = await state.contactsOf(members ? own.user : to, ...prekeys.keys());
     try {
-        const message = { own, to, contacts, prekeys, content, nowMs, random, renew, members };
+        const message = { own, to, contacts, prekeys, content, nowMs, random, renew, members, seed };
         const sealed = await sealMessage({ ...message, only: readers, divides: link.hasLargeGroups });
         for (const [user, contact] of sealed.contacts) state.contacts.set(user, contact);
         return { ...sealed, readers: [to, own.user], other: sealed.view.other };

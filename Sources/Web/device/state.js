@@ -7,6 +7,7 @@ import { Table } from "./table.js";
 /** @typedef {import("../encryption/contact.js").Contact} Contact */
 /** @typedef {import("../history/entry.js").Place} Place */
 /** @typedef {import("../encryption/payload.js").View} View */
+/** @typedef {import("../encryption/payload.js").Seed} Seed */
 /** @typedef {{ user: string, device: bigint }} Reader */
 
 export const second = 1000;
@@ -35,13 +36,18 @@ export const inParts = (items, size) =>
  * @property {boolean} [isReport] `json` is the body of a report, which is not encrypted.
  * @property {boolean} [isForgotten] It has left the history, so no copy is kept.
  * @property {number} [version] Of the member list that this device must know first.
+ * @property {Seed} [seed] Of its latest payload.
+ * @property {"unconfirmed" | "again"} [turn] Readers may have it from before a restore, so it keeps its id. It was
+ *     posted and no `sent` came, or it was `sent` and comes from its copy.
  * @property {{ message: string, readers: string[] }} [posted] The encrypted message that the nodes may have.
  */
 
 /**
  * A sent message, for readers who could not decrypt it. `readers` are the accounts that may ask for it.
+ * `storedAtMs` is the nodes' time of its latest `sent`. Release 0.7 kept neither that nor the seed.
  *
- * @typedef {{ id: number, to: string, message: string, readers: string[], json: Uint8Array, atMs: number }} Copy
+ * @typedef {{ id: number, to: string, message: string, readers: string[], json: Uint8Array, atMs: number,
+ *     seed?: Seed, storedAtMs?: number }} Copy
  */
 
 /**
@@ -111,7 +117,10 @@ export const inParts = (items, size) =>
  * @property {string[]} newDevices Devices of the account that the person has not looked at.
  * @property {{ group: string, version: number, hash: Uint8Array }[]} lists Confirmed by other devices of the account.
  * @property {number[]} [lostMs] The time from the server's last restored backup to its restore.
- * @property {boolean} [isRestoreNew] The person has not read of that yet.
+ * @property {boolean} [isRestoreNew] A restore has lost something, and the person has not read of it yet.
+ * @property {number} [lostSinceMs] The start of that loss.
+ * @property {{ restoredAtMs: number, generation?: number }[]} [restores] Those of any region that it has followed.
+ * @property {number} [changedAtMs] When this device last changed the account, its devices or its groups.
  * @property {boolean} [knowsGroups] It has asked which groups the account was in before.
  * @property {number} clockMs How far the nodes' clock is ahead of this one.
  */
@@ -139,6 +148,7 @@ export class Link {
     hasLargeGroups = false;
     /** When the server was last restored, as its `welcome` says; 0 for never. */
     restoredAtMs = 0;
+    isUploadingChain = false;
     /** The contacts to ask for because of that, the most recent one last. */
     unchecked = /** @type {string[]} */ ([]);
     /** @type {number | undefined} */

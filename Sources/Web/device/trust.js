@@ -15,7 +15,8 @@ import { isRecoveryCode } from "../encryption/chain.js";
  * @property {Map<string, string[]>} strangers People who were not added by a member, by group.
  * @property {Map<string, string[]>} unconfirmed The lists that the person is asked to agree to, by group.
  * @property {number[]} [lostMs] The time from the server's last restored backup to its restore.
- * @property {boolean} [isRestoreNew] The person has not read of that yet.
+ * @property {boolean} [isRestoreNew] A restore has lost something, and the person has not read of it yet.
+ * @property {number} [lostSinceMs] The start of that loss.
  * @property {number} [repairs] How many member lists wait for their repair.
  * @property {number} clockMs How far the nodes' clock is ahead of this one.
  */
@@ -47,7 +48,8 @@ export function trustOf({ user, self, contacts, people, groups, drafts, link }) 
     const [devices, code] = [listed.filter((id) => !isRecoveryCode(id)), listed.find(isRecoveryCode)];
     const recovery = code && { code, isCodeNew: self.newDevices.includes(code) };
     const newDevices = self.newDevices.filter((device) => devices.includes(device));
-    const { standing, clockMs, lostMs, isRestoreNew } = self;
-    const restore = lostMs && { lostMs, isRestoreNew, repairs: groups.all.filter(({ repair }) => repair).length };
+    const { standing, clockMs, lostMs, isRestoreNew, lostSinceMs } = self;
+    const restore = (lostMs ?? self.restores)
+        && { lostMs, isRestoreNew, lostSinceMs, repairs: groups.all.filter(({ repair }) => repair).length };
     return { standing, devices, newDevices, verified, held, strangers, unconfirmed, clockMs, ...restore, ...recovery };
 }

@@ -21,21 +21,22 @@ import { compareMembers, viewOfMembers } from "./views.js";
  * @param {import("./sender-key.js").OwnSenderKey} message.senderKey
  * @param {Uint8Array} message.content From `writeContent`.
  * @param {import("./randomness.js").Randomness} message.random
+ * @param {import("./payload.js").Seed} [message.seed] Of this content, if it must keep its id.
  */
-export async function sealGroupMessage({ own, chain, members, senderKey, content, random }) {
+export async function sealGroupMessage({ own, chain, members, senderKey, content, random, seed: kept }) {
     if (!members.agreed) throw new Refused("members", "nobody who is trusted has confirmed the member list yet");
     const { n } = senderKey.key;
     if (n >= chainMax) throw new Refused("session", "this sender key is used up: make a new one");
-    const view = await viewOfMembers(chain, members);
-    const payloadKey = random.bytes(32);
+    const seed = kept ?? { view: await viewOfMembers(chain, members), key: random.bytes(32) };
     const address = { from: own.user, device: own.device, to: members.group };
-    const payload = await sealPayload(payloadKey, address, view, content);
+    const payload = await sealPayload(seed.key, address, seed.view, content);
     const step = await chainStep(senderKey.key.chain);
     const start = join(u8(formats.group), (await sha256(senderKey.key.public)).subarray(0, 8), u32(n));
-    const unsigned = join(start, await sealKey(step.key, payload, payloadKey, start), payload);
+    const unsigned = join(start, await sealKey(step.key, payload, seed.key, start), payload);
     return {
         body: join(unsigned, await sign(senderKey.signingKey, "Roost 1 group message", unsigned)),
         id: await messageId(payload),
+        seed,
         senderKey: { ...senderKey, key: { ...senderKey.key, chain: step.chain, n: n + 1 } },
     };
 }

@@ -39,6 +39,7 @@ const isOwn = (own, user, device) => own.user === user && own.device === device;
  * @param {import("./randomness.js").Randomness} message.random
  * @param {Reader[]} [message.only] Write only to these devices.
  * @param {import("./members.js").Members} [message.members] If `to` is a group: its list.
+ * @param {import("./payload.js").Seed} [message.seed] Of this content, if it must keep its id.
  * @param {boolean} [message.renew] Begin new sessions, each week, with an empty message.
  * @param {boolean} [message.divides] The nodes divide a body among the members of a group.
  */
@@ -46,9 +47,9 @@ export async function sealMessage(message) {
     const { own, to, contacts, prekeys, content, nowMs, random, only, members, renew, divides } = message;
     const { chain } = contactOf(contacts, own.user);
     const view = await (members ? viewOfMembers(chain, members) : viewOfChains(chain, contactOf(contacts, to).chain));
-    const key = random.bytes(32);
+    const seed = message.seed ?? { key: random.bytes(32), view };
     const address = { from: own.user, device: own.device, to };
-    const payload = await sealPayload(key, address, view, content);
+    const payload = await sealPayload(seed.key, address, seed.view, content);
     /** @type {Map<string, Contact>} */
     const changed = new Map();
     /** @type {Uint8Array[]} */
@@ -72,14 +73,14 @@ export async function sealMessage(message) {
             sessions = withUsed(sessions, session, nowMs);
         }
         const { ratchet, header, key: messageKey } = await nextToSend(session.ratchet, random);
-        slots.push(await makeSlot(reader.device, session, header, messageKey, payload, key));
+        slots.push(await makeSlot(reader.device, session, header, messageKey, payload, seed.key));
         readers.push(reader);
         sessions = withChanged(sessions, { ...session, ratchet });
         changed.set(reader.user, withSessions(contact, reader.device, sessions));
     }
     if (!readers.some(({ user }) => members || user === to)) throw new Refused("prekey", `${to} has no prekey yet`);
     const body = members && divides ? divideBody(slots, readers, payload) : joinBody(slots, payload);
-    return { body, id: await messageId(payload), contacts: changed, readers, view };
+    return { body, id: await messageId(payload), contacts: changed, readers, view, seed };
 }
 
 /** @param {ReadonlyMap<string, Contact>} contacts @param {string} user */

@@ -81,3 +81,10 @@ export function checkPayloadLength(payload) {
  * @param {Uint8Array} payload
  */
 export const messageId = async (payload) => (await sha256(payload)).slice(0, 16);
+
+/**
+ * With the same content and address, a seed gives the same payload again, and so the same id. It must never seal
+ * anything else, because the nonce is fixed.
+ *
+ * @typedef {{ key: Uint8Array, view: View }} Seed
+ */

@@ -4,7 +4,6 @@ import { Changes } from "./changes.js";
 import { plainText } from "./entry.js";
 import { openDatabase } from "./schema.js";
 import { collect, result, Transactions } from "./transaction.js";
-import { readHistory, takeChats, writeHistory } from "./transfer.js";
 import { goneKey } from "./witness.js";
 
 // The browser's database: the records of the device with its keys, the conversations, and tasks for the leading tab.
@@ -135,11 +134,13 @@ export class Database {
     // Files
 
     async exportHistory() {
+        const { writeHistory } = await import("./transfer.js");
         return writeHistory(await this.#read("entries", (entries) => result(entries.getAll())), await this.chats());
     }
 
     /** @param {Blob} file */
     async importHistory(file) {
+        const { readHistory, takeChats } = await import("./transfer.js");
         const history = await readHistory(file, this.#user);
         const kept = await this.#read("records", (records) => result(records.get("kept")));
         return this.change(async (changes) => {

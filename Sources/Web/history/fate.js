@@ -19,7 +19,8 @@ import { ticks } from "./ticks.js";
  * Who will not get a message. The reason is that of at least one of them.
  *
  * @typedef {object} Loss
- * @property {"expired" | "leftOut" | "accountDeleted" | "dropped" | "newIdentity" | "unreadable"} reason
+ * @property {"expired" | "leftOut" | "accountDeleted" | "dropped" | "newIdentity" | "unreadable" | "restored"} reason
+ *     `restored` names no readers: a restore may have lost it, and it could not be sent again.
  * @property {string[]} readers
  */
 

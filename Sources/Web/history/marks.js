@@ -60,6 +60,7 @@ export class Marks {
         if (chat.ticking && tick < ticks.read && !chat.ticking.includes(key)) {
             chat.ticking = [...chat.ticking, key].slice(-unreadMax);
         }
+        if (entry.loss?.reason === "restored" && !loss && tick === ticks.sent) return;
         if (tick !== before || JSON.stringify(loss) !== JSON.stringify(entry.loss)) {
             await this.#store.put({ ...entry, tick, loss });
             if (loss?.reason !== "dropped" || name.startsWith("~")) return;
@@ -248,11 +249,13 @@ export class Marks {
     }
 
     /** @param {Entry} entry @returns {Promise<import("./fate.js").Fate>} */
-    async #fateOf({ key, chat: name, origin, received, message = "", lifetimeS, endsAtMs, type, atMs, loss }) {
+    async #fateOf(entry) {
+        const { key, chat: name, origin, received, message = "", lifetimeS, endsAtMs, type, atMs, loss } = entry;
+        const placedAtMs = entry.againAtMs ?? atMs;
         const isInGroup = name.startsWith("~");
         const chat = await this.#store.chat(name);
         const receipts = origin ? await this.#receiptsOf(origin[0], origin[1]) : new Map();
-        const isLost = chat.lostTimes?.some(([from, to]) => from <= atMs && atMs <= to);
+        const isLost = chat.lostTimes?.some(([from, to]) => from <= placedAtMs && placedAtMs <= to);
         const number = (isInGroup ? received : origin)?.[2] ?? Infinity;
         const isReached = chat.reach?.some(([from, upTo]) => from <= number && number <= upTo) ?? true;
         const n = isLost || !isReached ? Infinity : number;

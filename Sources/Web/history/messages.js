@@ -58,7 +58,7 @@ export class Messages {
             ?? (type === "waiting" && await result(this.#payloads.get(goneKey(message.message))));
         // What a backup has brought needs no repair.
         if (had === "restored" && type === "waiting") this.#removals.forgetCopy(message.author, message.message);
-        if (had) return;
+        if (had) return type === "text" || type === "file" ? this.#move(message) : undefined;
         await this.#add(message);
         if (type === "waiting" || type === "lost") return;
         this.#payloads.put(true, ofAuthor);
@@ -66,6 +66,15 @@ export class Messages {
         const early = await result(this.#payloads.get(key));
         if (early) this.#payloads.delete(key);
         for (const change of early?.changes ?? []) await this.#change(change);
+    }
+
+    /** @param {Message} message It has come a second time. Its author now watches the receipts of this place. */
+    async #move({ chat, author, message, origin, received, atMs }) {
+        const entry = (await this.#store.named(message, chat)).find((one) => one.author === author);
+        if (!entry) return;
+        const moved = { ...entry, origin, received, againAtMs: atMs };
+        await this.#store.put(moved);
+        await this.#marks.settle(moved);
     }
 
     /** @param {Message} message */

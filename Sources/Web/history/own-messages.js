@@ -39,6 +39,8 @@ export class OwnMessages {
         const entry = await this.#byId(id);
         // A change that is `sent` can no longer be refused.
         if (!entry) return progress.tick === ticks.sent ? result(this.#undo.delete(id)) : undefined;
+        // The tick of a message that is sent again stays.
+        if (progress.tick && entry.isDoubted !== undefined) return undefined;
         const next = begun({ ...entry, ...progress }, (progress.tick ?? 0) >= ticks.sent);
         await this.#store.put(next);
         return this.#marks.settle(next);
@@ -54,6 +56,7 @@ export class OwnMessages {
         }
         if (undo) await result(this.#undo.delete(id));
         const entry = await this.#byId(id);
+        if (entry?.isDoubted !== undefined) return undefined;
         if (entry?.event?.event === "lifetime" && (await this.#store.chat(entry.chat)).lifetimeId === id) {
             setLifetime(await this.#store.chat(entry.chat), entry.event.lifetimeS, sentAtMs ?? entry.atMs, id);
         }
@@ -68,8 +71,9 @@ export class OwnMessages {
     async returned({ chat, origin, received, atMs }) {
         const entry = origin && (await result(this.#entries.index("origin").get(origin)));
         if (entry?.chat !== chat) return;
-        await this.#store.put({ ...entry, received, atMs });
-        await this.#marks.settle({ ...entry, received, atMs });
+        const next = { ...entry, received, [entry.isDoubted === undefined ? "atMs" : "againAtMs"]: atMs };
+        await this.#store.put(next);
+        await this.#marks.settle(next);
     }
 
     /**
@@ -80,6 +84,13 @@ export class OwnMessages {
      */
     async refuse(id, code) {
         const entry = await this.#byId(id);
+        if (entry?.isDoubted !== undefined) {
+            const isLost = entry.isDoubted && entry.tick === ticks.sent && entry.type === "text" && !entry.loss;
+            /** @type {Partial<Entry>} Only a refusal of the nodes frees its number. */
+            const place = code === "READERS_CHANGED" ? {} : { origin: undefined };
+            const loss = isLost ? { reason: /** @type {const} */ ("restored"), readers: [] } : entry.loss;
+            return this.#store.put({ ...entry, ...place, loss });
+        }
         // Its number goes to the next message.
         if (entry) return this.#store.put({ ...entry, refused: code, origin: undefined });
         const before = (await result(this.#undo.get(id)))?.before;

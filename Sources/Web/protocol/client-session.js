@@ -184,6 +184,11 @@ export class ClientSession {
         this.#inbox.hold(senders);
     }
 
+    /** @type {Outbox["drop"]} */
+    dropStreams(to) {
+        this.#outbox.drop(to);
+    }
+
     /** @type {Inbox["repeatReads"]} */
     repeatReads() {
         this.#inbox.repeatReads();

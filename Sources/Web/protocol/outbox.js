@@ -68,6 +68,15 @@ export class Outbox {
         this.#note(stream);
     }
 
+    /** @param {string} to Its streams are dropped with their messages. */
+    drop(to) {
+        for (const stream of this.#streams.filter(({ record }) => record.to === to)) {
+            stream.takeUnsent();
+            this.#changes.note(`out ${to} ${stream.record.stream}`, null);
+        }
+        this.#streams = this.#streams.filter(({ record }) => record.to !== to);
+    }
+
     /** A new connection: everything that is not `sent` goes again. */
     restart() {
         for (const stream of this.#streams) {

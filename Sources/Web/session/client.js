@@ -32,8 +32,10 @@ import { joinTabs } from "./tabs.js";
  * @param {typeof WebSocket} [options.socket]
  * @param {Api} [options.api]
  * @param {boolean} [options.takesOver] Makes a new connection at once, even if a tab has one.
+ * @param {typeof import("./restores.js")} [options.restores] A service worker cannot load it when it is needed.
  */
-export async function openClient({ user, device, token, node, tell, socket, api = new Api(token), takesOver }) {
+export async function openClient(options) {
+    const { user, device, token, node, tell, socket, api = new Api(token), takesOver, restores } = options;
     const database = await Database.open({ user, device });
     /** @type {import("../device/trust.js").Trust | undefined} */
     let told;
@@ -53,9 +55,10 @@ export async function openClient({ user, device, token, node, tell, socket, api 
             if (current?.user === user && (current.device !== device || !current.token)) {
                 throw new Error("its login has ended");
             }
-            return lead({ account: { user, device, token }, database, api, node, share, term, socket });
+            return lead({ account: { user, device, token }, database, api, node, share, term, socket, restores });
         },
     });
+    api.onChange = () => tabs.send({ hasChanged: true });
     const saved = (await database.trust()) ?? noTrust();
     setTimeout(() => {
         const events = early ?? [];

@@ -229,7 +229,7 @@ export class Commands {
     withdraw(id) {
         return this.#do((state) => {
             const draft = state.drafts.get(id);
-            if (!draft || draft.posted) return false;
+            if (!draft || draft.posted || draft.turn) return false;
             state.drafts.delete(id);
             state.updates.push({ type: "withdrawn", id });
             return true;

@@ -34,11 +34,12 @@ export class Connection {
      * @param {import("../api/api.js").Api} options.api
      * @param {string} options.node Such as `wss://chat.example.org`.
      * @param {(action: Action) => void} options.tell Gets every action that concerns the person.
+     * @param {(welcome: any) => unknown} [options.prepare] Runs in the step of a `welcome`, before the device gets it.
      * @param {typeof WebSocket} [options.socket]
      * @param {() => number} [options.now]
      */
-    constructor({ device, save, api, node, tell, socket = WebSocket, now = Date.now }) {
-        this.#options = { device, save, api, node, tell, socket, now };
+    constructor({ device, save, api, node, tell, prepare, socket = WebSocket, now = Date.now }) {
+        this.#options = { device, save, api, node, tell, prepare, socket, now };
     }
 
     /** Connects, and again whenever the connection is lost. */
@@ -142,6 +143,7 @@ export class Connection {
             console.warn("A frame from the node is not readable.", error);
             return;
         }
+        if (frame.welcome) this.do(() => this.#options.prepare?.(frame.welcome));
         this.tell((session, nowMs) => session.received(frame, nowMs));
     }
 

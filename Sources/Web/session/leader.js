@@ -28,9 +28,10 @@ const askingPauseMs = 30_000;
  * @param {(event: import("./client.js").Event) => void} options.share
  * @param {import("./tabs.js").Term} options.term
  * @param {typeof WebSocket} [options.socket]
+ * @param {typeof import("./restores.js")} [options.restores] A service worker cannot load it when it is needed.
  * @returns {Promise<import("./tabs.js").Leader>}
  */
-export async function lead({ account, database, api, node, share, term, socket }) {
+export async function lead({ account, database, api, node, share, term, socket, restores }) {
     /** @param {unknown} error */
     const fail = (error) => console.warn("A change of the history has failed.", error);
     /** @param {import("../history/store.js").Changed} changed */
@@ -48,6 +49,16 @@ export async function lead({ account, database, api, node, share, term, socket }
     const device = await Device.open(account, records, systemRandomness);
     const connection = new Connection({
         device, api, node, socket,
+        async prepare(welcome) {
+            const { lostMs = [], restores: known = [] } = device.state.self;
+            const ends = [0, lostMs[1], ...known.map(({ restoredAtMs }) => restoredAtMs)];
+            // Nodes of release 0.7 name only the own home.
+            for (const time of welcome.lostTimes ?? [welcome]) {
+                if (ends.includes(time.restoredAtMs ?? 0)) continue;
+                const { followRestore } = restores ?? (await import("./restores.js"));
+                await followRestore(device, database, time, time.restoredAtMs === welcome.restoredAtMs);
+            }
+        },
         tell(action) {
             if (action.type === "drained") failed.splice(0).forEach(transfer);
             if (action.type === "drained") void readers.ask();
@@ -104,6 +115,8 @@ export async function lead({ account, database, api, node, share, term, socket }
     };
     /** @param {number} key @param {import("../history/body.js").NamedFile} file */
     const loadHistory = async (key, file) => {
+        // This fails in a service worker, so the task stays for a page.
+        await import("../history/transfer.js");
         try {
             report(await database.importHistory(await downloadFile(api, file)));
             share({ type: "history" });
@@ -134,6 +147,9 @@ export async function lead({ account, database, api, node, share, term, socket }
             if (command.watch) connection.tell((s) => s.watch(command.watch));
             if (command.typing) connection.tell((s, nowMs) => s.type(command.typing, nowMs, command.isRecording));
             if (command.greet) share({ type: "status", isOnline: device.session.isOnline });
+            if (command.hasChanged) {
+                connection.do(({ state }) => state.changeSelf({ changedAtMs: state.nowMs + state.self.clockMs }));
+            }
             if (command.hurry) connection.hurry();
         },
         call(name, values) {

@@ -1,6 +1,7 @@
 import { loadAccount } from "../account/account.js";
 import { Api } from "../api/api.js";
 import { openClient } from "../session/client.js";
+import * as restores from "../session/restores.js";
 import { Names } from "../wording/names.js";
 
 /** Browsers end a service worker after about 30 seconds. */
@@ -15,7 +16,7 @@ export async function fetchUnread() {
     const account = await loadAccount();
     if (!account?.token) return undefined;
     const node = location.origin.replace(/^http/, "ws");
-    const client = await openClient({ ...account, node, tell() {}, takesOver: true });
+    const client = await openClient({ ...account, node, tell() {}, takesOver: true, restores });
     try {
         const catchUp = async () => {
             await client.catchUp();

@@ -14,6 +14,7 @@ from harness.http_client import request
 from harness.memory_s3 import MemoryS3
 from harness.operating import admin_request, finish
 from harness.waiting import wait_for
+from operators.restored.letters import Letters
 from operators.restored.service import Service
 from released.samples.terminal import Terminal
 
@@ -96,7 +97,8 @@ def site(roost, port):
         yield site
 
 
-def test_what_was_ended_stays_ended_when_all_disks_are_lost(site):
+@pytest.mark.needs("chromium")
+def test_what_was_ended_stays_ended_when_all_disks_are_lost(own_network, site):
     site.begin(3)
     finish(site.roost, "key", "new", site.folder / "key")
     site.target += ["--key", site.folder / "key"]
@@ -108,8 +110,10 @@ def test_what_was_ended_stays_ended_when_all_disks_are_lost(site):
         for name in tokens:
             sender.write({"send": {"to": name, "stream": "1", "n": "1", "body": "cGF5c2xpcA=="}})
             sender.read_until(b'"sent"')
+    letters = Letters(site)
     old_code = site.new_code("--register")
     site.follow()
+    letters.write()
     assert "changes.lock" in site.ask("backup", *site.target, "--follow", code=75).stderr
 
     for words in ["disable", "disabled"], ["delete", "deleted", "--yes"], ["delete", "released", "--yes"]:
@@ -137,6 +141,7 @@ def test_what_was_ended_stays_ended_when_all_disks_are_lost(site):
 
     assert site.restore("--closed")["groups"] == 1
     assert site.status(successor) == 503
+    letters.write_without_nodes()
     assert "disabled" in site.ask("audit").stdout
     site.ask("user", "delete", "sender", "--yes")
     site.ask("reopen")
@@ -152,6 +157,7 @@ def test_what_was_ended_stays_ended_when_all_disks_are_lost(site):
     alice, bobby = Terminal(site, "alice"), Terminal(site, "bobby")
     alice.write(hens, "We are back.")
     bobby.has(hens, "We are back.")
+    letters.expect_each_once()
     alice.leave()
     site.recovery("save")
     site.recovery("use", device="next", input=new_code + "\n")

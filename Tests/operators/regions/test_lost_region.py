@@ -1,7 +1,11 @@
 """Asia is lost after its backup. Europe has gone on, and its groups and people know more."""
 
 import base64
+import contextlib
 import json
+import re
+import subprocess
+import time
 
 from harness.people import Chat
 from harness.regions import wait_until_linked
@@ -100,19 +104,49 @@ class LostRegion(Globe):
     def test_a_restored_group_counts_nobody_for_a_message_that_it_has_lost(self):
         self.talk_across_a_restore(found(self.bob, self.ada))
 
-    def test_terminals_that_stay_connected_go_on(self):
-        with Chat(self.client, self.folder, "eve", self.europe) as eve:
+    def test_a_terminal_that_stays_connected_sends_again_what_the_other_region_has_lost(self):
+        chats = "west", "east", "kim"
+        with Chat(self.roost, self.folder, "eve", self.europe) as eve:
             with Chat(self.client, self.folder, "kim", self.asia) as kim:
                 wait_for("both have keys", lambda: all(
                     isinstance(self.ada.request("GET", f"/v1/users/{name}/keys"), dict) for name in ("eve", "kim")))
                 eve.enter("/group west kim", "first")
                 kim.prints("first")
-                self.back_up()
-                eve.enter("second")
-                kim.prints("second")
-                self.come_back()
-                eve.enter("third")
-                kim.prints("third")
+                kim.enter("/group east eve", "second")
+                eve.prints("second")
+            with self.following():
+                self.operate(self.asia, "user", "disable", "bob")
+                for chat in chats:
+                    eve.enter(f"/to {chat}", f"lost in {chat}")
+                    wait_for("its tick", lambda chat=chat: re.search(f"✓ .*lost in {chat}", eve.output.read_text()))
+            self.come_back()
+            self.assertEqual(self.bob.request("GET", "/v1/me"), "ACCOUNT_DISABLED")
+            with Chat(self.client, self.folder, "kim", self.asia, registers=False) as kim:
+                for chat in chats:
+                    kim.prints(f"lost in {chat}")
+                    eve.enter(f"/to {chat}", f"later in {chat}")
+                    kim.prints(f"later in {chat}")
+                self.assertEqual(kim.output.read_text().count("lost in"), len(chats))
+            self.assertNotIn("was restored", eve.output.read_text())
+
+    @contextlib.contextmanager
+    def following(self):
+        """Backs asia up, and saves the changes of the block."""
+        def wait_until_saved():
+            # A slow report names too late a time.
+            for _ in range(2):
+                now = time.time() * 1000
+                wait_for("the changes are saved", lambda now=now: (
+                    admin(self.asia, "overview").get("follower", {}).get("savedAtMs", 0) > now), 0.2)
+
+        words = "backup", self.asia.folder / "backups", "--follow", "--pace", "100", "--data", self.asia.folder / "data"
+        with subprocess.Popen([self.roost, *words]) as follower:
+            try:
+                wait_until_saved()
+                yield
+                wait_until_saved()
+            finally:
+                follower.kill()
 
     def test_the_lists_of_groups_and_people_agree_again(self):
         leaver, former = Device(self.europe), person(self.europe, "sam")

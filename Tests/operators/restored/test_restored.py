@@ -29,6 +29,8 @@ TROUBLE = re.compile("new identity|logged out|different (devices|members)|server
 
 class Story:
     size = 3
+    # Dave has changed nothing in the lost time.
+    tells_all = False
 
     def __init__(self, service, backlog):
         self.backlog = [f"Egg {number}." for number in range(backlog)]
@@ -136,8 +138,13 @@ class Story:
         alice = self.alice
         self.save()
         self.talk("in lost time")
-        alice.write("bot", "Never reaches the bot")
-        alice.has("bot", "Never reaches the bot", "✓")
+        alice.write("bot", "Lost on its way")
+        alice.has("bot", "Lost on its way", "✓")
+        self.swans = self.create_group("swans", "mira bot")
+        alice.write(self.swans, "Alice in a lost group")
+        self.mira.has(self.swans, "Alice in a lost group")
+        self.mira.write(self.swans, "Mira in a lost group")
+        self.mira.tick("Mira in a lost group", "Sent")
         self.dave.write("alice", "Dave begins a stream")
         alice.has("dave", "Dave begins a stream")
         alice.to(self.hens, "/admin mira")
@@ -189,16 +196,21 @@ class Story:
         self.laptop.has("mira", f"Alice {words}")
         alice.write("bot", f"To the bot {words}")
         texts = ["Waits for the bot", "Alice before", "Mira before", f"Mira {words}", f"To the bot {words}"]
-        texts += self.backlog
+        texts += [*self.backlog, "Mira in lost time"]
+        if not self.has_old_clients:
+            texts += ["Lost on its way", "Alice in lost time"]
         self.bot_listens_until(
             self.bot_gets(*texts), lambda: alice.has("bot", f"To the bot {words}", "✓✓"),
             lambda: alice.has(hens, f"Alice {words}", "✓✓"), lambda: mira.tick(f"Mira {words}", "Delivered", "Read"))
         assert all(self.bot_has().count(text) == 1 for text in texts), self.bot_has()
-        mira.tick("Mira in lost time", "Sent")
-        lost = [line for line in alice.history("bot") if "Never reaches" in line]
+        mira.tick("Mira in lost time", "Delivered", "Read")
+        assert self.bot_has().index("Mira in lost time") < self.bot_has().index(f"Mira {words}")
         if not self.has_old_clients:
-            lost += [line for line in alice.history(hens) if "Alice in lost time" in line]
-        assert lost and not any("✓✓" in line for line in lost), lost
+            for terminal in alice, self.laptop:
+                terminal.has("bot", "Lost on its way", "✓✓")
+                terminal.has(hens, "Alice in lost time", "✓✓")
+        for device in alice, self.laptop, mira:
+            assert sum("in lost time" in line for line in device.history(hens)) == 2, device.history(hens)
         for to, chat in ("alice", "bot"), (hens, hens):
             self.bot_sends(to, f"Bot {words}")
             alice.has(chat, f"Bot {words}")
@@ -226,6 +238,9 @@ class Story:
         self.talk_in_changed_groups(f"without Eve {self.words}")
 
     def people_are_told_once(self):
+        self.mira.has(self.swans, "Mira in a lost group", "may have lost it")
+        if not self.has_old_clients and self.restores == 1:
+            self.alice.see("Alice in a lost group.*may have lost it")
         self.mira.go("")
         self.mira.see(".card", CARD).get_by_role("button", name="Close").click()
         self.mira.see_no(".card", CARD)
@@ -234,7 +249,8 @@ class Story:
         self.alice.has("mira", f"Mira last {self.words}")
         assert not self.mira.find(".card", CARD).count()
         if not self.has_old_clients:
-            assert self.dave.printed().count("was restored from") == self.restores, self.dave.printed()
+            assert self.alice.printed().count("was restored from") == 1, self.alice.printed()
+            assert self.dave.printed().count("was restored from") == self.restores * self.tells_all, self.dave.printed()
         for terminal in self.alice, self.laptop, self.dave:
             assert not TROUBLE.search(terminal.printed()), terminal.printed()
         wait_for("nothing is unread", lambda: self.get("/v1/unread")["total"] == 0)
@@ -242,6 +258,7 @@ class Story:
 
 class LostEnd(Story):
     size = 1
+    tells_all = True
 
     def save(self):
         [node] = self.service.nodes

@@ -131,7 +131,7 @@ export class Home extends EventTarget {
     static async open(account, end) {
         const home = new Home(account, end);
         const node = location.origin.replace(/^http/, "ws");
-        home.client = await openClient({ ...account, node, tell: (event) => home.#take(event) });
+        home.client = await openClient({ ...account, node, api: home.api, tell: (event) => home.#take(event) });
         const [chats, known] = await Promise.all([home.client.chats(), home.client.known()]);
         home.known = known;
         home.#names = undefined;

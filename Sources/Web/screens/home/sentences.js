@@ -215,6 +215,7 @@ function lossSentence(home, { reason, readers }) {
             return isOne ? t("{names} has no room for more messages of groups", { names })
                 : t("{names} have no room for more messages of groups", { names });
         case "accountDeleted": return t("The account of {names} was deleted", { names });
+        case "restored": return t("A restore of the server may have lost it");
         case "dropped": return t("It has not reached {names}", { names });
         case "newIdentity":
             return isOne ? t("{names} has a new identity", { names }) : t("{names} have a new identity", { names });

@@ -23,7 +23,7 @@ export function* cardsOf(home) {
     }
     yield* home.backups.warnings;
     if (client.trust.isRestoreNew) {
-        const [backupAtMs = 0] = client.trust.lostMs ?? [];
+        const backupAtMs = client.trust.lostSinceMs ?? client.trust.lostMs?.[0] ?? 0;
         yield {
             key: t("The server was restored from a backup"),
             text: t("Messages since {date}, {time} may be missing. Changes of groups, blocks, devices and your "

@@ -1,0 +1,154 @@
+import { copyLifetimeMs } from "../device/copies.js";
+import { endSessions } from "../device/own-keys.js";
+import { day, minute } from "../device/state.js";
+import { toBase64 } from "../encryption/bytes.js";
+import { isControl, mayChange, readContent } from "../encryption/content.js";
+import { ticks } from "../history/ticks.js";
+
+// Sends again what a restore or a rewind may have lost, and marks the rest. A page loads this when it hears of one.
+
+/** @typedef {import("../device/device.js").Device} Device */
+/** @typedef {import("../device/state.js").State} State */
+/** @typedef {import("../device/state.js").Copy} Copy */
+/** @typedef {import("../encryption/content.js").Content} Content */
+/** @typedef {Pick<import("../history/entry.js").Entry, "id" | "atMs" | "tick" | "loss" | "endsAtMs">} Mark */
+
+/**
+ * @typedef {object} Past
+ * @property {Map<string, Mark & { isText: boolean }>} own The messages of this account, by their ids.
+ * @property {Map<string, number>} lifetimes By conversation.
+ * @property {(atMs: number) => boolean} isDoubted
+ */
+
+/** The clocks of the nodes differ, and a message may have been on its way to a member when the backup began. */
+const slackMs = minute;
+const knownMax = 256;
+
+/**
+ * Call it in the step of the `welcome`, before the device gets that. Then no retry overtakes the lost messages.
+ *
+ * @param {Device} device
+ * @param {Pick<import("../history/database.js").Database, "everyEntry" | "chats">} database
+ * @param {{ backupAtMs?: number, restoredAtMs: number, generation?: number }} time
+ * @param {boolean} isOwn It has taken this account back too.
+ */
+export async function followRestore(device, database, { backupAtMs = 0, restoredAtMs, generation = 1 }, isOwn) {
+    const { state, state: { self: { restores = [], changedAtMs = Infinity } } } = device;
+    const isRewind = backupAtMs < restoredAtMs && (restoredAtMs - backupAtMs) % day === 0;
+    // A rewind knows no start, and loses little. So it doubts only the time for which copies are kept.
+    const fromMs = isRewind ? Math.max(backupAtMs, restoredAtMs - copyLifetimeMs) : backupAtMs;
+    const past = await readPast(database, state.user, (atMs) => fromMs <= atMs && atMs <= restoredAtMs);
+    const hasMissedOne = generation > Math.max(0, ...restores.map((known) => known.generation ?? 1)) + 1;
+    const { copies, hasLost } = choose(state, past, hasMissedOne ? 0 : backupAtMs, isRewind ? Infinity : backupAtMs);
+    sendAgain(device, copies);
+    const hasMarked = mark(state, past, new Set(copies.map(({ id }) => id)));
+    state.changeSelf({ restores: [...restores, { restoredAtMs, generation }].slice(-knownMax) });
+    if (hasLost || hasMarked || (isOwn && (isRewind || changedAtMs >= backupAtMs))) {
+        state.changeSelf({ isRestoreNew: true, lostSinceMs: backupAtMs });
+    }
+}
+
+/**
+ * @param {Parameters<typeof followRestore>[1]} database
+ * @param {string} user
+ * @param {Past["isDoubted"]} isDoubted
+ * @returns {Promise<Past>}
+ */
+async function readPast(database, user, isDoubted) {
+    const own = new Map();
+    for await (const { author, chat, message, id, atMs, tick, loss, endsAtMs, type, call } of database.everyEntry()) {
+        const isText = type === "text" && !call && chat !== user;
+        if (author === user && message) own.set(message, { id, atMs, tick, loss, endsAtMs, isText });
+    }
+    return { own, isDoubted, lifetimes: new Map((await database.chats()).map((chat) => [chat.name, chat.lifetimeS])) };
+}
+
+/** @param {State} state @param {Past} past @param {number} undeliveredSinceMs @param {number} deliveredSinceMs */
+function choose(state, past, undeliveredSinceMs, deliveredSinceMs) {
+    /** @type {Copy[]} */
+    const copies = [];
+    let hasLost = false;
+    // A change has no tick. It has arrived if a later message has.
+    const reached = new Set();
+    for (const copy of state.copies.all.reverse()) {
+        const { to, seed, readers, storedAtMs = 0 } = copy;
+        const content = readContent(copy.json);
+        const { tick = 0, loss, endsAtMs = Infinity } = past.own.get(copy.message) ?? {};
+        // The person may have written a failed message again.
+        if (!seed || isControl(content.type) || content.call || loss || endsAtMs <= state.nowMs) continue;
+        if (tick > ticks.sent) reached.add(to);
+        const isDelivered = tick !== ticks.sent && reached.has(to);
+        if (storedAtMs < (isDelivered ? deliveredSinceMs : undeliveredSinceMs) - slackMs) continue;
+        // A receipt speaks for only one device of its reader, and for none of the author.
+        const hasFurtherDevices = readers.some((user) => state.readers(user).length > (user === state.user ? 0 : 1));
+        if (isDelivered && !hasFurtherDevices) continue;
+        const goes = isRepeatable(content, past.lifetimes.get(to));
+        if (goes) copies.unshift(copy);
+        hasLost ||= !isDelivered && past.isDoubted(storedAtMs) && (!goes || isLate(state, past, content));
+    }
+    return { copies, hasLost };
+}
+
+/**
+ * Readers apply these by the time at which they come, so they would also undo what has happened since.
+ *
+ * @param {Content} content
+ * @param {number} [currentS] The lifetime of the conversation.
+ */
+const isRepeatable = ({ type, note, lifetimeS }, currentS) =>
+    (type === "lifetime" ? lifetimeS === currentS : type !== "erasure" && note !== "erase");
+
+/**
+ * Whether readers who have the target from its first turn refuse a change by now.
+ *
+ * @param {State} state
+ * @param {Past} past
+ * @param {Content} content
+ */
+function isLate({ user: from, nowMs, self }, past, { type, about }) {
+    if (type !== "edit" && type !== "deletion") return false;
+    const target = past.own.get(toBase64(about));
+    if (!target || (target.tick === ticks.sent && past.isDoubted(target.atMs))) return false;
+    return !mayChange(type, { from, sentAtMs: nowMs + self.clockMs }, { from, sentAtMs: target.atMs });
+}
+
+/**
+ * Puts copies back among the drafts. Their old ids place them before all that was written later.
+ *
+ * @param {Device} device
+ * @param {Copy[]} copies
+ */
+function sendAgain({ state, session }, copies) {
+    const { drafts } = state;
+    // Any sender key may be lost too.
+    endSessions(state);
+    for (const { id, to, json, seed } of copies) drafts.set(id, { id, to, json, seed, turn: "again" });
+    const recipients = new Set(drafts.all.flatMap(({ to, turn }) => (turn === "again" ? to : [])));
+    for (const to of recipients) session.dropStreams(to);
+    for (const { id, to, posted, only, isForgotten, turn = "unconfirmed" } of drafts.all) {
+        if (!posted || !recipients.has(to)) continue;
+        if (isForgotten) drafts.delete(id);
+        else drafts.change(id, { posted: undefined, turn: only ? undefined : turn });
+    }
+}
+
+/**
+ * Notes in the history what goes again, and marks the other messages of the lost time that have one tick.
+ *
+ * @param {State} state
+ * @param {Past} past
+ * @param {Set<number>} repeated
+ * @returns {boolean} Whether it has marked any.
+ */
+function mark({ updates }, { own, isDoubted }, repeated) {
+    let hasMarked = false;
+    for (const { id, atMs, tick, loss, isText } of own.values()) {
+        if (id === undefined) continue;
+        if (repeated.has(id)) updates.push({ type: "progress", id, fields: { isDoubted: isDoubted(atMs) } });
+        else if (isText && tick === ticks.sent && !loss && isDoubted(atMs)) {
+            updates.push({ type: "progress", id, fields: { loss: { reason: "restored", readers: [] } } });
+            hasMarked = true;
+        }
+    }
+    return hasMarked;
+}
