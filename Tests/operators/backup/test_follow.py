@@ -2,10 +2,7 @@
 
 import datetime
 import json
-import re
 import shutil
-import subprocess
-import time
 
 import pytest
 
@@ -14,80 +11,12 @@ from harness.http_client import request
 from harness.memory_s3 import MemoryS3
 from harness.operating import admin_request, finish
 from harness.waiting import wait_for
-from operators.restored.service import Service
 from released.samples.terminal import Terminal
+
+from .followed_site import PASSWORD, Site
 
 # Every later release must restore this target. Never write it again.
 SAMPLE = build.ROOT / "Tests/released/changes-1"
-PASSWORD = "correct horse"
-
-
-class Site(Service):
-    def __init__(self, roost, port):
-        super().__init__(roost, roost, port)
-        self.backups = self.folder / "backups"
-        self.target = [self.backups]
-        self.follower = None
-        self.callback(self.stop_following)
-
-    @property
-    def node(self):
-        return self.nodes[0]
-
-    def begin(self, size):
-        self.start(size)
-        self.operate("init", "--expect", size, "--slots", 8)
-        self.wait_until_ready()
-
-    def ask(self, *words, code=0):
-        return finish(self.roost, *words, "--data", self.node.folder / "data", code=code)
-
-    def follow(self):
-        words = [self.roost, "backup", *self.target, "--follow", "--pace", 100, "--data", self.node.folder / "data"]
-        self.follower = subprocess.Popen(list(map(str, words)))
-        self.wait_until_saved()
-
-    def stop_following(self):
-        if self.follower:
-            self.follower.kill()
-            self.follower.wait()
-
-    def overview(self):
-        return json.loads(admin_request(self.nodes[-1], "/admin/v1/overview"))
-
-    def wait_until_saved(self):
-        def is_saved():
-            assert self.follower.poll() is None
-            return self.overview().get("follower", {}).get("savedAtMs", 0) > now
-
-        # The node counts the lag from the arrival of a report, so a slow one names too late a time.
-        for _ in range(2):
-            now = time.time() * 1000
-            wait_for("the changes are saved", is_saved, 0.2)
-
-    def restore(self, *options):
-        """Destroys all disks first."""
-        self.stop_following()
-        self.start(1)
-        said = self.ask("restore", *self.target, "--expect", 1, "--json", *options)
-        return json.loads(said.stdout.splitlines()[-1])["result"]
-
-    def users(self):
-        listed = json.loads(admin_request(self.node, "/admin/v1/users"))["users"]
-        return {each["user"]: each["state"] for each in listed}
-
-    def status(self, token):
-        return request("GET", self.node.url + "/v1/me", token=token).status
-
-    def recovery(self, *words, device="alice", **options):
-        login = ["--user", "alice", "--password", PASSWORD, "--node", self.node.url]
-        return finish(*self.command("recovery", *words, *login, device=device), **options)
-
-    def new_code(self, *options):
-        return re.search(r"\w{4}([- ]\w{4}){5,}", self.recovery("new", *options).stdout)[0]
-
-    def series(self):
-        return len(list(self.backups.glob("*.head")))
 
 
 @pytest.fixture
@@ -241,9 +170,17 @@ def test_the_follower_replaces_files_that_are_cut_or_damaged(site):
         site.wait_until_saved()
         file.write_text("damaged")
         wait_for(new, lambda new=new: list(site.backups.glob(new)), 0.2)
+        wait_for("the warning", lambda file=file: f"follower: {file}" in str(site.overview()["backupRun"]), 0.2)
+        assert "backupWarns" in [each["kind"] for each in site.overview()["problems"]]
         site.wait_until_saved()
     site.restore()
     assert site.users().keys() == {"alice", "bobby", "carol"}
+
+
+def test_a_slow_report_claims_no_later_time_than_it_names(site):
+    site.begin(1)
+    report = {"target": "/mnt/backup", "lagMs": 0, "savedAtMs": 1000}
+    assert json.loads(admin_request(site.node, "/admin/v1/backup/follower", report))["savedAtMs"] == 1000
 
 
 def test_a_loss_that_was_accepted_while_the_follower_was_away_gets_a_new_backup(site):

@@ -5,6 +5,8 @@ import RoostNode
 public protocol FollowedCluster: BackupCluster {
     /// What has changed since the round that gave this cursor. An empty cursor begins now.
     func changes(after cursor: [UInt8]) async throws -> ChangeRound
+    /// When it last found a loss that may have taken registers, among the open and the accepted ones; 0 for never.
+    func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime)
 }
 
 /// Saves a cluster's changes, one step after the other. Any step may fail, and the next one misses nothing.
@@ -19,6 +21,14 @@ public struct Follower {
         case catchingUp
         /// Nothing: it needs a newer backup to build on. Make one, and call ``Follower/hasBackedUp()``.
         case needsBackup
+    }
+
+    /// What a listing of the target shows of the newest backup and its changes.
+    private struct Survey {
+        let archive: BackupArchive
+        let saved: ChangeArchive
+        /// `nil` if the newest backup is unusable.
+        var newest: (index: BackupIndex, replay: ChangeReplay)?
     }
 
     /// How often the head is written while nothing changes.
@@ -43,6 +53,7 @@ public struct Follower {
     private var checkDue: ContinuousClock.Instant = .now + Self.checkPause.least
     private var checked: ChangePosition = ChangePosition()
     private var catchUp: CatchUp?
+    private var damage: (file: UnusableFile, backup: Int)?
     /// The loss for which it has asked for a backup, and that for which it has got one.
     private var losses: (asked: WallTime, answered: WallTime) = (0, 0)
 
@@ -56,6 +67,9 @@ public struct Follower {
 
     /// Says that the newest backup is from after the last step, whatever the clocks say.
     public mutating func hasBackedUp() { losses.answered = losses.asked }
+
+    /// The file that it has last found missing or damaged since the previous call.
+    public mutating func takeDamage() -> UnusableFile? { damage.take()?.file }
 
     /// Reads the cluster once, and saves what is new.
     public mutating func step(now: () -> WallTime) async throws -> Step {
@@ -82,17 +96,41 @@ public struct Follower {
         return hasNews ? .saved : .idle
     }
 
+    private mutating func survey() async throws -> Survey {
+        let archive = try await BackupArchive(backups, keys: keys)
+        var survey = Survey(archive: archive, saved: try await ChangeArchive(target, keys: keys))
+        guard let number = archive.numbers.first else { return survey }
+        // A run that has ended since then may have pruned the file.
+        if damage?.backup != number { damage = nil }
+        do {
+            let index: BackupIndex = try await archive.index(number)
+            if let absent = archive.absences(in: index).first { throw absent }
+            let replay = try await ChangeReplay(survey.saved, after: index, in: archive, extent: .end)
+            if let fault = replay.fault { note(fault, after: index) }
+            survey.newest = (index, replay)
+        } catch let file as UnusableFile {
+            if file.isLost { damage = (file, number) }
+        }
+        return survey
+    }
+
+    private mutating func note(_ file: UnusableFile, after index: BackupIndex) {
+        savedAt = index.time
+        if file.isLost { damage = (file, index.number) }
+    }
+
     /// Whether the target lists all that a restore needs, and the next few pieces in turn are whole.
     private mutating func canRestore(upTo end: ChangePosition) async throws -> Bool {
-        let archive = try await BackupArchive(backups, keys: keys)
-        let saved = try await ChangeArchive(target, keys: keys)
-        guard let index = try await newest(in: archive),
-            try await ChangeReplay(saved, after: index, in: archive, extent: .end).fault == nil
-        else { return false }
+        let survey: Survey = try await survey()
+        let (archive, saved): (BackupArchive, ChangeArchive) = (survey.archive, survey.saved)
+        guard let (index, replay) = survey.newest, replay.fault == nil else { return false }
         let noted: ChangePosition = try await archive.lastChange(before: index.number)
         let start: ChangePosition = max(checked, noted, ChangePosition(series: end.series))
         let due: [ChangeName] = saved.names(upTo: end).filter { $0.piece != nil && $0.position > start }
-        for case .failure in try await saved.read(Array(due.prefix(Self.piecesPerCheck))) { return false }
+        for case .failure(let file) in try await saved.read(Array(due.prefix(Self.piecesPerCheck))) {
+            note(file, after: index)
+            return false
+        }
         checked = due.count > Self.piecesPerCheck ? due[Self.piecesPerCheck - 1].position : ChangePosition()
         let files: Int = archive.lengths.count + saved.lengths.count
         checkDue = .now + Self.checkPause.least + Self.checkPause.perFile * files
@@ -106,19 +144,18 @@ public struct Follower {
         if savedAt != nil { _ = try await BackupArchive(backups, keys: keys).chosenNumber(nil) }
         try await target.unlock()
         try await target.lock()
-        let archive = try await BackupArchive(backups, keys: keys)
-        let saved = try await ChangeArchive(target, keys: keys)
-        guard let index = try await newest(in: archive), let series = saved.series.first else { return }
-        let replay = try await ChangeReplay(saved, after: index, in: archive, extent: .end)
-        savedAt = replay.savedAt ?? index.time
+        let survey: Survey = try await survey()
+        guard let (index, replay) = survey.newest, let series = survey.saved.series.first else { return }
+        // A listing does not show the damage that a reading has found.
+        savedAt = max(index.time, min(savedAt ?? .highest, replay.savedAt ?? 0))
         guard replay.fault == nil, replay.laterBase == nil, index.key == keys?.active,
-            case (let last, .success(var piece)) = try await saved.end(of: series), piece.savedAt != 0,
+            case (let last, .success(var piece)) = try await survey.saved.end(of: series), piece.savedAt != 0,
             piece.key == index.key, piece.round.cluster == index.facts.cluster
         else { return }
         // If the head is behind, the next piece repeats the changes of the last one.
         piece.position.piece = last
         // That last one may be pruned by now, and its number must not be used again.
-        guard try await archive.highestChange() <= piece.position else { return }
+        guard try await survey.archive.highestChange() <= piece.position else { return }
         (head, headDue) = (piece, .now)
     }
 
@@ -127,28 +164,26 @@ public struct Follower {
         guard !facts.isNewer else { throw BackupError.newerCluster }
         let round: ChangeRound = try await cluster.changes(after: [])
         head = nil
-        let archive = try await BackupArchive(backups, keys: keys)
+        let survey: Survey = try await survey()
+        let archive: BackupArchive = survey.archive
+        let search = SetbackSearch(changes: target, cluster: cluster, accounts: accounts)
         if savedAt != nil { _ = try archive.chosenNumber(nil) }
         // After a loss, ballots begin again. They would lose against those of an earlier backup.
-        guard let index = try await newest(in: archive), index.facts.cluster == round.cluster,
+        guard let index = survey.newest?.index, index.facts.cluster == round.cluster,
             index.key == keys?.active,
-            round.lossAt <= max(index.time, losses.answered)
+            round.lossAt <= max(index.time, losses.answered),
+            try await search.latest(before: index.number + 1, in: archive)?.after != index.number + 1
         else {
             losses.asked = round.lossAt
             return .needsBackup
         }
-        let listed: Int = try await ChangeArchive(target, keys: keys).series.first ?? 0
+        let listed: Int = survey.saved.series.first ?? 0
         let noted: Int = try await archive.highestChange().series
         let position = ChangePosition(series: max(listed, noted) + 1)
         try await writeHead(
             ChangePiece(position: position, base: index.number, key: index.key, readAt: now(), round: round))
         (catchUp, savedAt) = (CatchUp(with: index, in: archive), max(savedAt ?? 0, index.time))
         return .catchingUp
-    }
-
-    private func newest(in archive: BackupArchive) async throws -> BackupIndex? {
-        guard let number = archive.numbers.first else { return nil }
-        return try await archive.indexIfUsable(number).flatMap { archive.absences(in: $0).isEmpty ? $0 : nil }
     }
 
     private mutating func append(_ next: ChangePiece) async throws {

@@ -41,6 +41,9 @@ public struct BackupIndex: Sendable {
         packs.reduce(indexBytes + spareBytes) { $0 + $1.bytes + (spareBytes == 0 ? 0 : $1.table.count) }
     }
 
+    /// The setback after which this is the first backup.
+    public var newSetback: Setback? { notes?.setback.flatMap { $0.after == number ? $0 : nil } }
+
     func encode() -> [UInt8] {
         var writer = ByteWriter()
         writer.writeCount(number)

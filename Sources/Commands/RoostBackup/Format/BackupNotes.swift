@@ -14,6 +14,8 @@ public struct BackupNotes: Equatable, Sendable {
     var previous: WallTime = 0
     /// The last piece of changes that existed before the run; `nil` if the run did not look.
     var lastChange: ChangePosition?
+    /// The cluster's last setback. Only a run that has looked at the changes notes it.
+    public internal(set) var setback: Setback?
 
     /// Whether the run could not read everything, or met an open loss.
     public var lacksData: Bool { !lacks.isEmpty || lost != nil }
@@ -25,7 +27,10 @@ public struct BackupNotes: Equatable, Sendable {
         writer.write(lost != nil)
         lost?.write(to: &writer)
         writer.writeNumber(previous)
-        lastChange?.write(to: &writer)
+        guard let lastChange else { return }
+        lastChange.write(to: &writer)
+        writer.write(setback != nil)
+        setback?.write(to: &writer)
     }
 
     /// It leaves further bytes unread, so a later release can append fields.
@@ -38,6 +43,7 @@ public struct BackupNotes: Equatable, Sendable {
         if try reader.readBool() { notes.lost = try BackupGaps.read(from: &reader) }
         notes.previous = try reader.readWallTime()
         if reader.left > 0 { notes.lastChange = try ChangePosition.read(from: &reader) }
+        if reader.left > 0, try reader.readBool() { notes.setback = try Setback.read(from: &reader) }
         return notes
     }
 }

@@ -26,6 +26,8 @@ public struct BackupRun: Sendable {
     public var recheckBytes: Int?
     /// The changes in the same place.
     public var changes: (any BackupTarget)?
+    /// Compares the cluster with those changes.
+    public var search: SetbackSearch?
 
     let target: any BackupTarget
     let cluster: any BackupCluster
@@ -136,7 +138,9 @@ public struct BackupRun: Sendable {
         catalog.damaged.formUnion(writer.damaged.union(reading.damaged.keys))
         await archive.mark(damaged: catalog.damaged, observer: observer)
         guard !reading.damaged.isEmpty else { return (index, reading.bytes) }
-        return (try await saveAgain(new, on: index.packs.filter { reading.damaged[$0.name] == nil }), reading.bytes)
+        var again: BackupIndex = new
+        again.notes?.setback = index.notes?.setback
+        return (try await saveAgain(again, on: index.packs.filter { reading.damaged[$0.name] == nil }), reading.bytes)
     }
 
     private func recheck(_ packs: [Pack], in archive: BackupArchive) async -> PackReading {

@@ -26,6 +26,8 @@ struct BackupWriter {
     }
 
     mutating func write(on base: [Pack]) async throws -> BackupIndex {
+        // At the start, because later changes can hide a setback. At the end, for one during the run.
+        try await noteSetback()
         reused = base.map(\.emptied)
         var sweep = SlotSweep(base)
         while slot < index.facts.slots {
@@ -43,6 +45,7 @@ struct BackupWriter {
             }
             index.packs.append(pack)
         }
+        try await noteSetback()
         if case .open(let lost) = await run.cluster.losses() { index.notes?.lost = lost }
         let file: [UInt8] = index.encode()
         let spare: [UInt8] = IndexSpare(index: file, notes: index.notes, key: index.key).encode()
@@ -51,6 +54,12 @@ struct BackupWriter {
         try await run.target.write("\(index.name.spare)", spare)
         try await run.target.write("\(index.name)", file)
         return index
+    }
+
+    private mutating func noteSetback() async throws {
+        guard index.newSetback == nil else { return }
+        let setback: Setback? = try await run.search?.latest(before: index.number, in: archive)
+        index.notes?.setback = setback
     }
 
     private mutating func tableIfWhole(of pack: Pack) async throws -> [PackEntry] {

@@ -12,6 +12,8 @@ public struct PruneRun: Sendable {
         case unasked(String)
         /// The newest backup is much later than the one before it, or earlier.
         case clockJump
+        /// The newest backup is the first after a ``Setback``.
+        case setback
         /// The backup that would stay cannot be read, for this reason.
         case unread(String)
 
@@ -22,6 +24,7 @@ public struct PruneRun: Sendable {
             case .unknownLosses(let reason), .unasked(let reason):
                 "the cluster cannot say whether it has lost data: \(reason)"
             case .clockJump: "the clock seems to have jumped between the last two backups: check it"
+            case .setback: "the cluster has lost changes that they may have"
             case .unread(let reason): "the backup that would stay cannot be read: \(reason)"
             }
         }
@@ -186,6 +189,7 @@ public struct PruneRun: Sendable {
         case .unknown(let reason): return .unknownLosses(reason)
         case .unasked(let reason): return .unasked(reason)
         case .absent:
+            guard catalog.newest?.newSetback == nil else { return .setback }
             return Retention.hasJumped(catalog.backups) ? .clockJump : nil
         }
     }

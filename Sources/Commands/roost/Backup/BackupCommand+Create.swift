@@ -91,6 +91,11 @@ extension BackupCommand {
                         var own: TargetOptions.Opened = opened
                         own.display = BackupDisplay(isJSON: options.json)
                         _ = try await save(own, admin, BackupHerald(target: options.fullName, display: own.display))
+                    } warn: { text in
+                        let display = BackupDisplay(isJSON: options.json)
+                        display.warn(text)
+                        await BackupHerald(target: options.fullName, display: display)
+                            .tellOfDamage(node, foundBy: "the follower")
                     }
                 }
             }
@@ -101,20 +106,27 @@ extension BackupCommand {
             _ opened: TargetOptions.Opened, _ admin: AdminClient, _ herald: BackupHerald
         ) async throws -> Bool {
             let accounts = ClusterAccounts(admin: admin, repairWait: try TargetOptions.limit(ofWait: options.wait))
+            let cluster = ClusterRestoration(admin: admin)
             var run = BackupRun(
-                to: opened.target, cluster: ClusterRestoration(admin: admin), accounts: accounts,
+                to: opened.target, cluster: cluster, accounts: accounts,
                 files: withoutMedia ? nil : ClusterFiles(admin: admin), observer: opened.display)
             (run.keys, run.change, run.isFull, run.pacePercent) = (opened.keys, keeping.change, full, percent)
             run.recheckBytes = try recheckBytes()
             run.changes = opened.changes
+            run.search = SetbackSearch(changes: opened.changes, cluster: cluster, accounts: accounts)
             let outcome: BackupRun.Outcome = try await run.run(now: WallClock.now)
             var report = BackupReport(outcome.index)
             (report.pruned, report.recheckedBytes) = (outcome.pruned.map(PruneReport.init), outcome.recheckedBytes)
             if outcome.isDamaged { report.isDamaged = true }
+            if let setback = outcome.index.newSetback {
+                opened.display.warn(
+                    "The cluster has lost data that backup \(setback.before) and its changes may have. "
+                        + "People who were disabled or deleted may be back: see roost backup list.")
+            }
             if let hold = report.pruned?.hold {
                 // The status shows a loss or a doubt while it lasts. A rolling upgrade must leave no warning behind.
                 switch outcome.pruned?.hold {
-                case .openLoss?, .unknownLosses?: opened.display.remark(hold)
+                case .openLoss?, .unknownLosses?, .setback?: opened.display.remark(hold)
                 default: opened.display.warn(hold)
                 }
             }

@@ -39,10 +39,10 @@ struct BackupHerald {
         await tellOnce(node, report, of: "failure")
     }
 
-    /// Adds the warnings of `roost backup prune` to those of the last run.
-    func tellOfDamage(_ node: NodeOption) async {
+    /// Adds the warnings of `roost backup prune` or of the follower to those of the last run.
+    func tellOfDamage(_ node: NodeOption, foundBy finder: String = "pruning") async {
         var report: BackupRunReport = run
-        (report.isPruning, report.warnings) = (true, display.lastingWarnings.map { "Found by pruning: \($0)" })
+        (report.isPruning, report.warnings) = (true, display.lastingWarnings.map { "Found by \(finder): \($0)" })
         await tellOnce(node, report, of: "damage")
     }
 

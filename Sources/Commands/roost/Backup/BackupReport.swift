@@ -18,11 +18,15 @@ struct BackupReport: Encodable {
     var lacks: BackupGaps?
     let isWithoutMedia: Bool?
     let hadOpenLoss: Bool?
+    /// In the first backup after a setback: the last one before it, and some users that have gone back.
+    let numberBeforeLoss: Int?
+    let goneBack: [String]?
     /// In a list and after a run: whether a file of it is known to be lost.
     var isDamaged: Bool?
     /// These only after a restore.
     var filesWithoutRecord: [String]?
     var lastWholeNumber: Int?
+    var otherNumbers: [Int]?
     var changesUntil: String?
     var isClosed: Bool?
     /// These only after a run.
@@ -40,6 +44,7 @@ struct BackupReport: Encodable {
         (bytes, writtenBytes) = (index.bytes, index.writtenBytes)
         (isWithoutMedia, hadOpenLoss) = (index.notes?.isWithoutMedia, index.notes.map { $0.lost != nil })
         lacks = index.notes?.lacks
+        (numberBeforeLoss, goneBack) = (index.newSetback?.before, index.newSetback?.names)
         let counts: BackupCounts = counts ?? index.counts
         (users, groups, messages, files) = (counts.users, counts.groups, counts.messages, counts.files)
     }
@@ -49,11 +54,17 @@ struct BackupReport: Encodable {
         let parts: [String?] = [
             lacks.flatMap { $0.isEmpty ? nil : "lacks \($0.summary) that its run could not read" },
             hadOpenLoss == true ? "was made after the cluster had lost data" : nil,
+            numberBeforeLoss.map { "may lack what backup \($0) and its changes have\(Self.examples(goneBack ?? []))" },
             isWithoutMedia == true ? "was made without media" : nil,
             isDamaged == true ? "needs a file that is damaged or missing: see roost backup verify" : nil,
             lacks == nil ? "does not say whether its run could read everything" : nil,
         ]
         return parts.compactMap { $0 }.map { "Backup \(number) \($0)." }
+    }
+
+    /// The end of a sentence about lost changes.
+    static func examples(_ names: [String]) -> String {
+        names.isEmpty ? "" : ". At least these had gone back: \(names.joined(separator: ", "))"
     }
 
     var shownTime: String { "\(time.prefix(10)) \(time.dropFirst(11).dropLast()) UTC" }

@@ -1,3 +1,4 @@
+import Foundation
 import RoostAdmin
 import RoostBackup
 import RoostConnection
@@ -19,6 +20,9 @@ struct FollowLoop {
     /// Until then, a failure is a wrong option rather than an outage.
     private var hasWorked: Bool = false
     private var lastLine: String?
+    private var lastDamage: UnusableFile?
+    /// When the last report was answered, the node's clock showed at least `node`.
+    private var clocks: (own: WallTime, node: WallTime) = (0, 0)
 
     init(_ opened: TargetOptions.Opened, _ admin: AdminClient, target: String, pacePercent: Int) {
         (self.admin, self.target) = (admin, target)
@@ -30,7 +34,7 @@ struct FollowLoop {
     }
 
     /// Ends only with an error.
-    mutating func run(backUp: () async throws -> Void) async throws {
+    mutating func run(backUp: () async throws -> Void, warn: (String) async -> Void) async throws {
         while true {
             switch try await step() {
             case .idle?, nil: try await Task.sleep(for: Self.idlePause)
@@ -43,6 +47,10 @@ struct FollowLoop {
                 } catch BackupError.busy {
                     try await Task.sleep(for: Self.busyPause)
                 }
+            }
+            // Only now, because a backup ends the earlier warnings in the cluster's status.
+            if let file = follower.takeDamage(), exchange(&lastDamage, with: file) != file {
+                await warn("\(file) The follower saves the present state again. Check the target's disk.")
             }
         }
     }
@@ -75,10 +83,13 @@ struct FollowLoop {
     }
 
     private mutating func report(_ line: String, failure: String? = nil) async {
-        let lagMs = UInt32(clamping: WallClock.now.since(follower.savedAt ?? 0).nanoseconds / 1_000_000)
+        let savedAt: WallTime = follower.savedAt ?? 0
+        let report = FollowerReport(
+            target: target, lagMs: UInt32(clamping: WallClock.now.since(savedAt).nanoseconds / 1_000_000),
+            savedAtMs: clocks.node + savedAt.since(clocks.own) - clocks.own.since(savedAt), failure: failure)
         do {
-            try await admin.post(
-                Self.reportPath, json: FollowerReport(target: target, lagMs: lagMs, failure: failure).shortened)
+            let answer: [UInt8] = try await admin.post(Self.reportPath, json: report.shortened)
+            clocks = (WallClock.now, try JSONDecoder().decode(FollowerNote.self, from: Data(answer)).atMs)
             show(line)
         } catch {
             show("\(line) The cluster's status does not show this.")
@@ -96,6 +107,20 @@ extension ClusterRestoration: FollowedCluster {
             return try ChangeRound(decoding: await admin.post("/admin/v1/backup/changes", bytes: cursor))
         } catch ClientError.refused(_, _, code: "NOT_FOUND", _) {
             throw Refused("The node's release does not know --follow. Upgrade the nodes first.")
+        }
+    }
+
+    func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime) {
+        // These take nothing that this cluster's registers ever had.
+        let others: Set<String> = ["damagedFile", "incompleteBackup", Loss.lostRegion, Loss.uncheckedRegion]
+        func last(of losses: [Loss]) -> WallTime {
+            losses.filter { !others.contains($0.cause) }.map(\.lastFoundAtMs).max() ?? 0
+        }
+        do {
+            let answer: LossesAnswer = try await admin.get("/admin/v1/losses", as: LossesAnswer.self)
+            return (last(of: answer.losses.filter(\.mayUndoChanges)), last(of: answer.accepted))
+        } catch ClientError.refused(_, status: 404, _, _) {
+            return (0, 0)
         }
     }
 }

@@ -42,6 +42,15 @@ struct ReplayOptions: ParsableArguments {
         return index
     }
 
+    /// `nil` unless the target has a backup from the other side of a setback.
+    func choice(
+        beside index: BackupIndex, in archive: BackupArchive, _ opened: TargetOptions.Opened
+    ) async throws -> RestoreChoice? {
+        let saved = try await ChangeArchive(opened.changes, keys: opened.keys)
+        return RestoreChoice(
+            index, beside: try await Stretch.beside(index, in: archive, with: saved, until: end() ?? .highest))
+    }
+
     /// Reads the changes, and says how far they reach.
     func changes(
         after index: BackupIndex, in archive: BackupArchive, _ opened: TargetOptions.Opened, isPartial: Bool

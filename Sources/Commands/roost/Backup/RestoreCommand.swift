@@ -16,7 +16,7 @@ struct RestoreCommand: AsyncParsableCommand {
             whole backup before it writes. If it is interrupted, run it again.
 
             If the newest backup was made after a loss, it warns, and names the last one from before. If no user is \
-            left in it, you must choose with --number.
+            left in it, or if `roost backup --follow` had saved changes before the loss, you must choose with --number.
 
             To go back on a host that has data, begin with: roost setup --restore --set-aside
 
@@ -25,7 +25,7 @@ struct RestoreCommand: AsyncParsableCommand {
 
             \(undoAdvice)
 
-            Exit codes: 0 done, 1 failed, 2 the backup is unusable, 64 wrong usage.
+            Exit codes: 0 done, 1 failed, 2 the backup is unusable or must be chosen, 64 wrong usage.
             """)
 
     @OptionGroup var options: TargetOptions
@@ -61,6 +61,9 @@ struct RestoreCommand: AsyncParsableCommand {
             let report = BackupReport(index)
             opened.display.say("Backup \(report.number) of \(report.shownTime) has \(report.contents).")
             for line in report.reservations { opened.display.say(line) }
+            let choice: RestoreChoice? = try await replaying.choice(beside: index, in: archive, opened)
+            if number == nil { try choice?.refuse() }
+            for line in choice?.omissions ?? [] { opened.display.warn(line) }
             let doubt: RestoreDoubt? = await RestoreDoubt(index, in: archive)
             try doubt?.raise(on: opened.display, isChosen: number != nil)
             let replay: ChangeReplay? = try await replaying.changes(
@@ -94,12 +97,15 @@ struct RestoreCommand: AsyncParsableCommand {
                 restored.filesWithoutRecord = rebuilt.sorted()
                 opened.display.warn(RestoreCommand.rebuiltAdvice)
             }
-            restored.lastWholeNumber = doubt?.whole?.number
+            (restored.lastWholeNumber, restored.otherNumbers) = (doubt?.whole?.number, choice?.otherNumbers)
             (restored.changesUntil, restored.isClosed) = (replay?.savedAt?.utcText, closed ? true : nil)
             restored.warnings = opened.display.warnings
             try opened.display.result(restored, text: RestoreCommand.text(of: restored, lacking: gaps))
             if let region { opened.display.warn(RestoreCommand.linkAdvice(for: region)) }
-            opened.display.say(RestoreCommand.losses(since: report.shownTime, changesUntil: restored.changesUntil))
+            let hadLoss: Bool = index.notes?.setback != nil || !gaps.isEmpty
+            opened.display.say(
+                RestoreCommand.losses(since: report.shownTime, changesUntil: restored.changesUntil, hadLoss: hadLoss))
+            for line in choice?.omissions ?? [] { opened.display.say(line) }
             if closed { opened.display.say("\nNobody can connect yet. To let people in: roost reopen") }
         }
     }
@@ -134,11 +140,13 @@ struct RestoreCommand: AsyncParsableCommand {
         """
     }
 
-    private static func losses(since time: String, changesUntil: String?) -> String {
+    private static func losses(since time: String, changesUntil: String?, hadLoss: Bool) -> String {
         if let changesUntil {
+            let limit: String = hadLoss ? ", apart from what was lost before" : ""
             return """
 
-                Accounts, devices, keys and groups are as of \(changesUntil). Repeat later deletions and suspensions.
+                Accounts, devices, keys and groups are as of \(changesUntil)\(limit). \
+                Repeat later deletions and suspensions.
                 Messages and files are as of \(time). The cluster has forgotten newer ones.
                 """
         }

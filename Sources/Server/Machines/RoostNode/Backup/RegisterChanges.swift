@@ -68,6 +68,18 @@ public struct RegisterChanges: Sendable {
         return try SavedAccount.adding(kept + records, to: nil, of: whole)
     }
 
+    /// Whether an account that was read after these changes lacks one of them. One that is gone has no bytes.
+    public func isAhead(of bytes: [UInt8], of whole: Address) throws(ByteReaderError) -> Bool {
+        let account: SavedAccount = if bytes.isEmpty { SavedAccount(whole) } else { try SavedAccount(decoding: bytes) }
+        let hasMoved: Bool = whole.kind == .user && !account.register(whole.part(.home)).value.isEmpty
+        return accounts[whole, default: [:]].contains { key, saved in
+            let present: RegisterState = account.register(key)
+            // A region drops the registers of a user who leaves.
+            guard !hasMoved || present.accepted != .zero else { return false }
+            return saved.accepted > present.accepted && saved.value != present.value
+        }
+    }
+
     /// Whether the name was released after the account was saved.
     private static func releases(_ account: SavedAccount, _ changed: [Address: RegisterState]) -> Bool {
         guard let (key, mark) = changed.first(where: { $0.key.storedKind == .released }) else { return false }

@@ -6,10 +6,12 @@ package struct FollowerReport: Codable, Sendable {
     package let target: String?
     /// A span, because the follower's clock may differ from the node's.
     package let lagMs: UInt32?
+    /// The latest time that the note may name, by the node's clock. The lag alone is too short if the report is slow.
+    package let savedAtMs: WallTime?
     package let failure: String?
 
-    package init(target: String? = nil, lagMs: UInt32? = nil, failure: String? = nil) {
-        (self.target, self.lagMs, self.failure) = (target, lagMs, failure)
+    package init(target: String? = nil, lagMs: UInt32? = nil, savedAtMs: WallTime? = nil, failure: String? = nil) {
+        (self.target, self.lagMs, self.savedAtMs, self.failure) = (target, lagMs, savedAtMs, failure)
     }
 }
 
@@ -24,7 +26,7 @@ package struct FollowerNote: Codable, Equatable, Sendable {
 
     package init(_ report: FollowerReport, at time: WallTime) {
         (atMs, target, failure) = (time, report.target, report.failure)
-        savedAtMs = time - .milliseconds(UInt64(report.lagMs ?? 0))
+        savedAtMs = min(time - .milliseconds(UInt64(report.lagMs ?? 0)), report.savedAtMs ?? time)
     }
 }
 

@@ -37,7 +37,7 @@ package actor LossExchange: Service {
     package var registersLostAt: WallTime {
         // An accepted loss no longer says what it has taken.
         ledger.book.losses.filter { ![Loss.lostRegion, Loss.uncheckedRegion].contains($0.cause) }
-            .compactMap { $0.acceptedAtMs ?? ($0.lost.mayUndoChanges ? $0.foundAtMs : nil) }.max() ?? 0
+            .compactMap { $0.acceptedAtMs ?? ($0.lost.mayUndoChanges ? $0.lastFoundAtMs : nil) }.max() ?? 0
     }
 
     let control: any NodeControl

@@ -18,7 +18,8 @@ extension BackupRunReport {
 extension FollowerReport {
     /// Within the same limits.
     package var shortened: FollowerReport {
-        FollowerReport(target: target?.excerpt(bytesMax: 1024), lagMs: lagMs, failure: failure.map(short))
+        FollowerReport(
+            target: target?.excerpt(bytesMax: 1024), lagMs: lagMs, savedAtMs: savedAtMs, failure: failure.map(short))
     }
 }
 

@@ -1,0 +1,106 @@
+import RoostCore
+import RoostNode
+
+/// Finds out whether a cluster is behind the changes in its target: by its record of losses, and by comparing the
+/// newest changes with its accounts. Only the comparison shows a node that runs on an older copy of its directory.
+public struct SetbackSearch: Sendable {
+    /// An older copy lacks the newest changes, so these are enough.
+    private static let (filesMax, accountsMax): (Int, Int) = (64, 256)
+
+    private let target: any BackupTarget
+    private let cluster: any FollowedCluster
+    private let accounts: any BackupAccounts
+
+    /// Prepares a search in the part ``TargetPart/changes`` of a target.
+    public init(changes: any BackupTarget, cluster: any FollowedCluster, accounts: any BackupAccounts) {
+        (target, self.cluster, self.accounts) = (changes, cluster, accounts)
+    }
+
+    /// The setback that a new backup of this number must note: a new one, or else the last one of this cluster.
+    func latest(before number: Int, in archive: BackupArchive) async throws -> Setback? {
+        let saved = try await ChangeArchive(target, keys: archive.keys)
+        guard !saved.lengths.isEmpty else { return nil }
+        let facts: ClusterFacts = try await cluster.facts()
+        guard let last = try await lastWithNotes(of: facts.cluster, in: archive) else { return nil }
+        var known: Setback? = last.notes?.setback
+        known?.undone = BackupGaps()
+        let files: [ChangeName] = saved.lengths.keys.filter { $0.position > known?.position ?? ChangePosition() }
+            .sorted { $0.position < $1.position }.suffix(Self.filesMax).reversed()
+        guard let head = try await first(of: files, in: saved), head.round.cluster == facts.cluster else {
+            return known
+        }
+        let round: ChangeRound? = await round(after: head)
+        let hasNewLoss: Bool = round.map { $0.lossAt > head.round.lossAt } ?? true
+        guard hasNewLoss || round?.isComplete != true else { return known }
+        // The accounts come first: their slots answer only after their losses are recorded.
+        let undone: Set<String> = try await undone(by: files, in: saved, facts)
+        let (open, accepted): (WallTime, WallTime) = try await cluster.lossesFoundAt()
+        let covered: WallTime = known?.lossAt ?? 0
+        let hasLost: Bool =
+            open > max(covered, head.round.lossAt) || accepted > max(covered, head.readAt, last.time)
+            || hasNewLoss && facts.generation > last.facts.generation
+        guard hasLost || !undone.isEmpty else { return known }
+        return Setback(
+            before: min(max(last.number, head.base), number - 1), after: number,
+            undone: BackupGaps(accounts: undone), lossAt: max(covered, open, accepted),
+            position: try await saved.end())
+    }
+
+    /// A run that has left no notes may have saved a setback unseen. If none has notes, this is the oldest backup.
+    private func lastWithNotes(of cluster: UniqueID, in archive: BackupArchive) async throws -> BackupIndex? {
+        var last: BackupIndex?
+        for number in archive.numbers where last?.notes == nil {
+            if let index = try await archive.indexIfUsable(number), index.facts.cluster == cluster { last = index }
+        }
+        return last
+    }
+
+    private func first(of files: [ChangeName], in saved: ChangeArchive) async throws -> ChangePiece? {
+        for name in files {
+            if case .success(let piece) = try await saved.read(name) { return piece }
+        }
+        return nil
+    }
+
+    private func round(after head: ChangePiece) async -> ChangeRound? {
+        do {
+            return try await cluster.changes(after: head.round.cursor)
+        } catch {
+            // Nodes of release 0.7 keep no journals, but can be backed up and compared.
+            return nil
+        }
+    }
+
+    private func undone(
+        by files: [ChangeName], in saved: ChangeArchive, _ facts: ClusterFacts
+    ) async throws -> Set<String> {
+        guard let slots = SlotCount(facts.slots) else { throw BackupError.invalidAnswer(name: "the slots") }
+        var (changes, names): (RegisterChanges, Set<String>) = (RegisterChanges(), [])
+        for file in files where names.count < Self.accountsMax {
+            guard case .success(let piece) = try await saved.read(file), piece.round.cluster == facts.cluster else {
+                continue
+            }
+            try changes.add(encoded: piece.round.changes)
+            names.formUnion(Set(changes.names).subtracting(names).sorted().prefix(Self.accountsMax - names.count))
+        }
+        var undone: Set<String> = []
+        for (slot, wholes) in Dictionary(grouping: names.compactMap { Address($0) }, by: { slots.slot(of: $0) }) {
+            // A read goes by the last listing, which must be newer than the changes.
+            _ = try await accounts.list(Int(slot.index))
+            for whole in wholes {
+                guard let bytes = try await read(whole, slot: Int(slot.index)) else { continue }
+                if try changes.isAhead(of: bytes, of: whole) { undone.insert(whole.text) }
+            }
+        }
+        return undone
+    }
+
+    private func read(_ whole: Address, slot: Int) async throws -> [UInt8]? {
+        do {
+            return try await accounts.read([whole.text], slot: slot).first?.bytes
+        } catch BackupError.unreadable {
+            // The nodes repair it, or record its loss.
+            return nil
+        }
+    }
+}

@@ -1,0 +1,158 @@
+"""A cluster loses changes that its follower has saved, and goes on. A restore drops neither side in silence."""
+
+import datetime
+import json
+import os
+import shutil
+import signal
+
+import pytest
+
+from harness import build, nodes
+from harness.operating import finish
+from harness.waiting import wait_for
+from operators.damage.servers import copy, data, eventually
+
+from .followed_site import PASSWORD, Site
+
+# Every later release must restore this target. Never write it again.
+SAMPLE = build.ROOT / "Tests/released/setback-1"
+BEFORE = {"alice": "disabled", "bobby": "deleted"}
+AFTER = dict.fromkeys(["alice", "bobby", "later"], "active")
+
+
+@pytest.fixture
+def site(roost, port):
+    with Site(roost, port) as site:
+        yield site
+
+
+def save(site):
+    site.follow()
+    site.stop_following()
+
+
+def begin(site, size=1):
+    site.begin(size)
+    for name in BEFORE:
+        nodes.register(site.node, name)
+    save(site)
+
+
+def end_both(site):
+    site.ask("user", "disable", "alice")
+    site.ask("user", "delete", "bobby", "--yes")
+    save(site)
+
+
+def go_on(site):
+    site.node.wait_until_ready()
+    eventually(site.ask, "user", "add", "later", "--password", PASSWORD)
+
+
+def cut_the_log(site):
+    segment = max(data(site.node).glob("log/*.segment"))
+    length = segment.stat().st_size
+    end_both(site)
+    site.node.kill()
+    os.truncate(segment, length)
+    site.node.start()
+    go_on(site)
+    wait_for("the loss", lambda: json.loads(site.ask("losses", "--json", code=None).stdout)["losses"], 0.2)
+
+
+def put_back_a_copy(site):
+    site.node.kill(signal.SIGTERM)
+    copy(data(site.node), site.folder / "older")
+    site.node.start()
+    site.wait_until_ready()
+    end_both(site)
+    site.node.kill()
+    shutil.rmtree(data(site.node))
+    copy(site.folder / "older", data(site.node))
+    site.node.start()
+    go_on(site)
+
+
+def nightly(site):
+    site.ask("backup", *site.target, "--pace", 100, "--keep", 1)
+
+
+def accept_and_back_up(site):
+    eventually(site.ask, "losses", "accept", "--all")
+    nightly(site)
+
+
+def save_and_accept(site):
+    save(site)
+    eventually(site.ask, "losses", "accept", "--all")
+    save(site)
+
+
+def refusal(site, *options):
+    """It comes before the command looks for a node."""
+    return finish(site.roost, "restore", *site.target, "--data", site.folder / "none", *options, code=2).stderr
+
+
+def expect_both_choices(site):
+    newest = len(list(site.target[0].glob("*.index")))
+    said = refusal(site)
+    assert "--number 1 " in said and f"--number {newest} " in said and "gone back: alice, bobby." in said, said
+    assert newest in site.restore("--number", 1)["otherNumbers"]
+    assert site.users() == BEFORE
+    site.start(1)
+    closing = site.ask("restore", *site.target, "--expect", 1, "--number", newest).stdout.split("is restored")[1]
+    assert "alice, bobby" in closing and "--number 1 " in closing
+    assert site.users() == AFTER
+
+
+@pytest.mark.parametrize(("lose", "then"), [
+    (cut_the_log, save_and_accept),
+    (put_back_a_copy, save),
+    (cut_the_log, accept_and_back_up),
+    pytest.param(cut_the_log, save, marks=pytest.mark.long),
+    pytest.param(cut_the_log, nightly, marks=pytest.mark.long),
+    pytest.param(put_back_a_copy, nightly, marks=pytest.mark.long),
+])
+def test_a_restore_stops_and_names_both_sides(site, lose, then):
+    begin(site)
+    lose(site)
+    then(site)
+    expect_both_choices(site)
+
+
+@pytest.mark.long
+def test_a_stale_survivor_is_a_setback(site):
+    begin(site, 3)
+    survivor, *others = site.nodes
+    for name in BEFORE:
+        wait_for("its copy", lambda name=name: name.encode() in max(data(survivor).glob("log/*.segment")).read_bytes())
+    survivor.kill()
+    site.nodes = others
+    end_both(site)
+    for node in others:
+        node.kill()
+    site.nodes = [survivor]
+    survivor.start()
+    eventually(site.ask, "forget", "n1", "n2", "--accept-loss", "--yes")
+    go_on(site)
+    save(site)
+    expect_both_choices(site)
+
+
+def test_the_sample_needs_a_choice_unless_the_time_is_before_its_second_backup(site):
+    site.target = [SAMPLE]
+    expect_both_choices(site)
+    listed = json.loads(finish(site.roost, "backup", "list", SAMPLE, "--json").stdout)["result"]["backups"][1]
+    assert (listed["numberBeforeLoss"], listed["goneBack"]) == (1, list(BEFORE))
+    later = datetime.datetime.fromisoformat(listed["time"]) + datetime.timedelta(seconds=1)
+    for options in ["--until", later.isoformat()], ["--without-changes"]:
+        assert "--number 1 " in refusal(site, *options)
+    assert "otherNumbers" not in site.restore("--until", listed["time"])
+    assert site.users() == BEFORE
+
+
+def test_a_rewind_shows_without_the_notes_too(site):
+    shutil.copytree(SAMPLE, site.backups)
+    (site.backups / "backup-000002.spare").unlink()
+    assert "--number 1 " in refusal(site)
