@@ -18,6 +18,7 @@ ALWAYS = [
     "one-message-flip-term-restart", "one-ring-flip-term-restart", "backups-picture-flip-restore",
     "one-nothing-term-backup", "three-nothing-kill-restart"]
 SAMPLE = 13
+SHORT_OF_CHANGES = ["backups-changes-middle-piece-flip-restore", "backups-changes-head-cut-follow"]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -63,19 +64,24 @@ def of_backups():
             yield from (Case(None, target, harm, "", action) for harm in harms)
 
 
+def of_changes():
+    for target, action in itertools.product(targets.OF_CHANGES, ("restore", "backup", "follow")):
+        yield from (Case(None, target, harm, "", action) for harm in target.harms)
+
+
 def named(name):
     """Any combination, also one that is not in the list."""
     for size, target in itertools.product(SIZES, [None, *targets.OF_NODES]):
         for rest in itertools.product(target.harms if target else [""], MOMENTS, ACTIONS):
             if str(case := Case(size, target, *rest)) == name:
                 return case
-    return next(case for case in [*of_running_node(), *of_backups()] if str(case) == name)
+    return next(case for case in [*of_running_node(), *of_backups(), *of_changes()] if str(case) == name)
 
 
 def every():
-    return list(dict.fromkeys([*map(named, ALWAYS), *of_nodes(), *of_running_node(), *of_backups()]))
+    return list(dict.fromkeys([*map(named, ALWAYS), *of_nodes(), *of_running_node(), *of_backups(), *of_changes()]))
 
 
 def short():
-    cases = every()
-    return cases[:len(ALWAYS)] + random.Random(1).sample(cases[len(ALWAYS):], SAMPLE)
+    cases = [case for case in every() if case.target not in targets.OF_CHANGES]
+    return cases[:len(ALWAYS)] + random.Random(1).sample(cases[len(ALWAYS):], SAMPLE) + [*map(named, SHORT_OF_CHANGES)]

@@ -200,6 +200,15 @@ OF_BACKUPS = [
     Target("encrypted-photo", PACK, LASTING, largest),
     Target("folder", r"\.", ("older",)),
 ]
+PIECE = r"changes-\d{6}-\d{9}\.piece"
+OF_CHANGES = [
+    Target("changes-head", r"changes-\d{6}\.head"),
+    Target("changes-first-piece", PIECE),
+    Target("changes-middle-piece", PIECE, ALL, lambda paths, _: [(paths[-2], None)]),
+    Target("changes-last-piece", PIECE, ALL, last),
+]
+# What a killed follower leaves.
+BESIDE_CHANGES = r"changes\.(lock|unfinished)"
 # It lies there only while a backup runs, or after one was killed.
 BACKUP_LOCK = "backup.lock"
 # These have no content that is read.

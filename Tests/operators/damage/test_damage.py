@@ -21,6 +21,7 @@ from harness import build, network, nodes
 
 from . import cases, targets
 from .backups import DamagedBackups
+from .changes import DamagedChanges
 from .one_node import OneNode
 from .prepared import Prepared
 from .running_node import RunningNode
@@ -54,6 +55,8 @@ def play(case, roost, prepared, folder):
     with network.free_ports() as port:
         site = Site(roost, folder / str(case), port)
         kind = RunningNode if case.action in cases.FINDINGS else TRIALS[case.size]
+        if case.target in targets.OF_CHANGES:
+            kind = DamagedChanges
         trial = kind(case, site, prepared[case.size or 1], random.Random(f"{SEED} {case}"))
         try:
             with site:
