@@ -22,6 +22,7 @@ struct PopulationCommand: AsyncParsableCommand {
             cleaner    A third of one log becomes dead, and its node cleans it.
             chaos      The day while nodes are killed.
             rebalance  The day while a node joins and leaves.
+            follow     `roost backup --follow` while nothing changes, and while some accounts do.
             backup     Two backups during the day. Then five empty nodes are restored.
 
             The scripts in ./cluster work on this cluster with ROOST_CLUSTER_DIR and ROOST_CLUSTER_PORT. After \

@@ -5,7 +5,7 @@ import RoostCore
 struct PopulationOptions: ParsableArguments {
     /// The phases in the order in which they run.
     enum Phase: String, CaseIterable, Sendable {
-        case start, day, restart, busy, join, leave, check, first, cleaner, chaos, rebalance, backup
+        case start, day, restart, busy, join, leave, check, first, cleaner, chaos, rebalance, follow, backup
     }
 
     @Option(help: "Idle accounts; a multiple of 5.")
@@ -35,7 +35,7 @@ struct PopulationOptions: ParsableArguments {
     @Option(help: "Messages a second during the day.")
     var rate = 200
 
-    @Option(help: "Seconds of the day, and the time after which the cleaner is no longer watched.")
+    @Option(help: "Seconds of the day, and for which the cleaner and the idle follower are watched.")
     var seconds = 20
 
     @Option(help: "Seconds for which the nodes are watched after each event; longer while they are busy.")

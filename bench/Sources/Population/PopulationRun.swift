@@ -68,6 +68,7 @@ final class PopulationRun {
         case .check: try await check()
         case .first: try await firstMessages()
         case .cleaner: try await cleaner() + check()
+        case .follow: try await FollowerTrial(cluster: cluster, population: population, options: options).run()
         case .backup: try await backup()
         case .chaos:
             try await day(
