@@ -124,7 +124,12 @@ struct BackupListing: Encodable {
             Output.warning(
                 "Error: \(text) Backups that need it: \(same.map { "\($0.number)" }.joined(separator: ", "))")
         }
-        if faults.contains(where: { $0.file.hasSuffix(".piece") || $0.file.hasSuffix(".head") }) {
+        if faults.contains(where: { $0.file.hasSuffix(".head") }) {
+            Output.warning(
+                "A restore with --partial takes the pieces up to the first unusable one. "
+                    + "Only roost backup --follow writes a new head. "
+                    + "If the cluster is whole and you follow no more, delete changes-*, and make a backup.")
+        } else if faults.contains(where: { $0.file.hasSuffix(".piece") }) {
             Output.warning(
                 "A restore with --partial takes the changes before that file. A new backup needs no earlier ones.")
         }
