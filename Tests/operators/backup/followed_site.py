@@ -33,10 +33,13 @@ class Site(Service):
     def ask(self, *words, code=0):
         return finish(self.roost, *words, "--data", self.node.folder / "data", code=code)
 
-    def follow(self):
+    def start_following(self, log=None):
         words = [self.roost, "backup", *self.target, "--follow", "--pace", 100, "--data", self.node.folder / "data"]
+        self.follower = subprocess.Popen(list(map(str, words)), stderr=log)
+
+    def follow(self):
         before = set(self.backups.glob("*.index"))
-        self.follower = subprocess.Popen(list(map(str, words)))
+        self.start_following()
         self.wait_until_saved()
         # Its own backup counts as saved, although it has yet to catch up.
         if not before or before != set(self.backups.glob("*.index")):

@@ -62,6 +62,7 @@ def test_what_was_ended_stays_ended_when_all_disks_are_lost(site):
     assert site.series() == 1
     assert "Changes are saved to" in site.ask("status").stdout
     assert "\nroost_backup_lag_seconds " in admin_request(site.node, "/metrics")
+    site.stop_following()
     assert not any(b"disabled" in file.read_bytes() for file in site.backups.iterdir())
 
     assert site.restore("--closed")["groups"] == 1
@@ -106,6 +107,20 @@ def test_a_bucket_that_is_away_and_a_restart_of_the_only_node_lose_no_change(sit
         wait_for("the status forgets it", lambda: "follower" not in site.overview())
         assert site.restore()["number"] == 1
     assert site.users().keys() == {"alice", "bobby"}
+
+
+def test_a_follower_that_starts_without_a_majority_waits_for_it(site):
+    site.begin(3)
+    for node in site.nodes[1:]:
+        node.kill()
+    log = site.folder / "follower.log"
+    with log.open("w") as file:
+        site.start_following(file)
+    wait_for("the warning", lambda: "too many nodes are away" in log.read_text(), 0.2)
+    for node in site.nodes[1:]:
+        node.start()
+    site.wait_until_ready()
+    site.wait_until_saved()
 
 
 def test_a_nightly_run_deletes_old_pieces_and_a_restore_stops_at_a_time(site):
@@ -220,7 +235,8 @@ def test_an_unusable_file_is_named_and_ends_the_replay(site, ending, harm, users
         assert file.name in finish(site.roost, "backup", "list", site.backups, code=2).stderr
     else:
         file.write_bytes(file.read_bytes()[:-1] if harm == "cut" else first.read_bytes())
-    for command in ["backup", "verify"], ["restore"]:
-        assert file.name in finish(site.roost, *command, site.backups, code=2).stderr
+    said = finish(site.roost, "backup", "verify", site.backups, code=2).stderr
+    assert file.name in said and ("a new head" if ending == ".head" else "A new backup needs no") in said
+    assert file.name in finish(site.roost, "restore", site.backups, code=2).stderr
     assert file.name in site.restore("--partial")["warnings"][0]
     assert site.users() == users

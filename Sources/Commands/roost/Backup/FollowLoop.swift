@@ -17,7 +17,7 @@ struct FollowLoop {
     private var follower: Follower
     private let admin: AdminClient
     private let target: String
-    /// Until then, a failure is a wrong option rather than an outage.
+    /// Until then, a failure is a wrong option, unless the node itself tells of an outage.
     private var hasWorked: Bool = false
     private var lastLine: String?
     private var lastDamage: UnusableFile?
@@ -61,7 +61,7 @@ struct FollowLoop {
         do {
             step = try await follower.step { WallClock.now }
         } catch {
-            guard hasWorked, !Self.isFinal(error) else { throw error }
+            guard mayPass(error) else { throw error }
             await report("Warning: changes are not saved. Trying again. \(error)", failure: "\(error)")
             return nil
         }
@@ -77,13 +77,16 @@ struct FollowLoop {
     }
 
     /// Only a new process has another token or release.
-    private static func isFinal(_ error: any Error) -> Bool {
-        if case ClientError.refused(_, let status, _, _) = error { return status == 401 || status == 403 }
-        return error as? BackupError == .newerCluster
+    private func mayPass(_ error: any Error) -> Bool {
+        switch error {
+        case ClientError.refused(_, _, code: "NODE_DEAD", _): true
+        case ClientError.refused(_, let status, _, _): hasWorked && status != 401 && status != 403
+        default: hasWorked && error as? BackupError != .newerCluster
+        }
     }
 
     private mutating func report(_ line: String, failure: String? = nil) async {
-        let savedAt: WallTime = follower.savedAt ?? 0
+        guard let savedAt = follower.savedAt else { return show(line) }
         let report = FollowerReport(
             target: target, lagMs: UInt32(clamping: WallClock.now.since(savedAt).nanoseconds / 1_000_000),
             savedAtMs: clocks.node + savedAt.since(clocks.own) - clocks.own.since(savedAt), failure: failure)
