@@ -1,3 +1,4 @@
+import Foundation
 import RoostAdmin
 import RoostBackup
 import RoostConnection
@@ -16,9 +17,12 @@ struct FollowLoop {
     private var follower: Follower
     private let admin: AdminClient
     private let target: String
-    /// Until then, a failure is a wrong option rather than an outage.
+    /// Until then, a failure is a wrong option, unless the node itself tells of an outage.
     private var hasWorked: Bool = false
     private var lastLine: String?
+    private var lastDamage: UnusableFile?
+    /// When the last report was answered, the node's clock showed at least `node`.
+    private var clocks: (own: WallTime, node: WallTime) = (0, 0)
 
     init(_ opened: TargetOptions.Opened, _ admin: AdminClient, target: String, pacePercent: Int) {
         (self.admin, self.target) = (admin, target)
@@ -30,7 +34,7 @@ struct FollowLoop {
     }
 
     /// Ends only with an error.
-    mutating func run(backUp: () async throws -> Void) async throws {
+    mutating func run(backUp: () async throws -> Void, warn: (String) async -> Void) async throws {
         while true {
             switch try await step() {
             case .idle?, nil: try await Task.sleep(for: Self.idlePause)
@@ -44,6 +48,10 @@ struct FollowLoop {
                     try await Task.sleep(for: Self.busyPause)
                 }
             }
+            // Only now, because a backup ends the earlier warnings in the cluster's status.
+            if let file = follower.takeDamage(), exchange(&lastDamage, with: file) != file {
+                await warn("\(file) The follower saves the present state again. Check the target's disk.")
+            }
         }
     }
 
@@ -53,7 +61,7 @@ struct FollowLoop {
         do {
             step = try await follower.step { WallClock.now }
         } catch {
-            guard hasWorked, !Self.isFinal(error) else { throw error }
+            guard mayPass(error) else { throw error }
             await report("Warning: changes are not saved. Trying again. \(error)", failure: "\(error)")
             return nil
         }
@@ -69,16 +77,22 @@ struct FollowLoop {
     }
 
     /// Only a new process has another token or release.
-    private static func isFinal(_ error: any Error) -> Bool {
-        if case ClientError.refused(_, let status, _, _) = error { return status == 401 || status == 403 }
-        return error as? BackupError == .newerCluster
+    private func mayPass(_ error: any Error) -> Bool {
+        switch error {
+        case ClientError.refused(_, _, code: "NODE_DEAD", _): true
+        case ClientError.refused(_, let status, _, _): hasWorked && status != 401 && status != 403
+        default: hasWorked && error as? BackupError != .newerCluster
+        }
     }
 
     private mutating func report(_ line: String, failure: String? = nil) async {
-        let lagMs = UInt32(clamping: WallClock.now.since(follower.savedAt ?? 0).nanoseconds / 1_000_000)
+        guard let savedAt = follower.savedAt else { return show(line) }
+        let report = FollowerReport(
+            target: target, lagMs: UInt32(clamping: WallClock.now.since(savedAt).nanoseconds / 1_000_000),
+            savedAtMs: clocks.node + savedAt.since(clocks.own) - clocks.own.since(savedAt), failure: failure)
         do {
-            try await admin.post(
-                Self.reportPath, json: FollowerReport(target: target, lagMs: lagMs, failure: failure).shortened)
+            let answer: [UInt8] = try await admin.post(Self.reportPath, json: report.shortened)
+            clocks = (WallClock.now, try JSONDecoder().decode(FollowerNote.self, from: Data(answer)).atMs)
             show(line)
         } catch {
             show("\(line) The cluster's status does not show this.")
@@ -96,6 +110,20 @@ extension ClusterRestoration: FollowedCluster {
             return try ChangeRound(decoding: await admin.post("/admin/v1/backup/changes", bytes: cursor))
         } catch ClientError.refused(_, _, code: "NOT_FOUND", _) {
             throw Refused("The node's release does not know --follow. Upgrade the nodes first.")
+        }
+    }
+
+    func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime) {
+        // These take nothing that this cluster's registers ever had.
+        let others: Set<String> = ["damagedFile", "incompleteBackup", Loss.lostRegion, Loss.uncheckedRegion]
+        func last(of losses: [Loss]) -> WallTime {
+            losses.filter { !others.contains($0.cause) }.map(\.lastFoundAtMs).max() ?? 0
+        }
+        do {
+            let answer: LossesAnswer = try await admin.get("/admin/v1/losses", as: LossesAnswer.self)
+            return (last(of: answer.losses.filter(\.mayUndoChanges)), last(of: answer.accepted))
+        } catch ClientError.refused(_, status: 404, _, _) {
+            return (0, 0)
         }
     }
 }
