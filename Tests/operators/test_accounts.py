@@ -246,6 +246,35 @@ class OneNode(unittest.TestCase):
         self.assertIn("Closed 5", roost("reports", "close", "--from", "pia", at=self.node)[0])
         self.assertIn("Closed 1", roost("reports", "close", "--all", at=self.node)[0])
 
+    def test_a_report_outlasts_its_accounts_and_spares_the_next_holders(self):
+        def report(text, **more):
+            body = {"user": "bully", "text": text, **more}
+            self.assertEqual(post(self.node.url + "/v1/reports", body, token), 201)
+
+        def accounts(field):
+            return {one["text"]: one[field] for one in answer("reports", at=self.node)["reports"]}
+
+        self.addCleanup(roost, "reports", "close", "--all", at=self.node)
+        token = nodes.register(self.node, "victim")
+        nodes.register(self.node, "bully")
+        sent = int(time.time() * 1000)
+        report("early")
+        self.assertEqual(accounts("userAccount"), {"early": "present"})
+        for action in "delete", "release":
+            roost("user", action, "bully", "--yes", at=self.node)
+            report(action, sentAt=sent)
+            self.assertEqual(set(accounts("userAccount").values()), {"gone"})
+        nodes.register(self.node, "bully")
+        report("late", sentAt=sent)
+        report("new")
+        self.assertEqual([text for text, state in accounts("userAccount").items() if state != "gone"], ["new"])
+        self.assertEqual(roost("reports", at=self.node)[0].count("That account of bully is gone"), 4)
+        for action in "delete", "release":
+            roost("user", action, "victim", "--yes", at=self.node)
+        token = nodes.register(self.node, "victim")
+        report("sixth")
+        self.assertEqual([text for text, state in accounts("reporterAccount").items() if state != "gone"], ["sixth"])
+
     def test_the_record_keeps_the_latest_requests_within_its_limit(self):
         for number in range(600):
             self.administer("user", {"user": f"bulk {number} " + "x" * 5000, "action": "enable"})

@@ -177,7 +177,10 @@ def test_users_are_managed_and_their_names_stay_text(world, anna, first):
 def test_a_report_is_read_and_closed(world, anna, first, port):
     nodes.register(first, "troll")
     ask(port, "/v1/reports", nodes.register(first, "mira"), {"user": "troll", "text": MARKUP, "reason": MARKUP})
+    run(build.ROOST, "user", "delete", "troll", "--yes", "--data", first.folder / "data")
     anna.go("reports")
+    anna.see("article", "troll (that account is gone)")
+    same(anna.page.locator("article .inline").all_inner_texts(), ["mira"])
     same(anna.see("blockquote").inner_text(), MARKUP)
     check(anna)
     anna.push("Close…")

@@ -29,10 +29,20 @@ struct ReportsCommand: AsyncParsableCommand {
                 // The mark keeps a text from passing for another report.
                 for line in report.text.split(separator: "\n") { Output.line("  > \(line)") }
                 if !report.reason.isEmpty { Output.line("  reason: \(report.reason)") }
+                warn(of: report.user, report.userAccount)
+                warn(of: report.reporter, report.reporterAccount)
                 print("")
             }
             print("Each text is the reporter's claim: nodes cannot read messages, so they cannot check it.")
             print("To act: roost user disable NAME. When you are done: roost reports close ID\(node.suffix)")
+        }
+
+        private func warn(of name: String, _ account: MessageReport.AccountState?) {
+            switch account {
+            case .gone: print("  That account of \(name) is gone. Do not act on the name: somebody else may have it.")
+            case .unknown: print("  Could not check whether \(name) is still that account. Ask again before you act.")
+            case .present, nil: break
+            }
         }
     }
 

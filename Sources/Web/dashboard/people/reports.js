@@ -8,7 +8,7 @@ import { openUser } from "./user.js";
 
 /**
  * @typedef {{ id: string, reporter: string, reportedAtMs: number, user: string, text: string, reason: string,
- *     group?: string }} Complaint
+ *     group?: string, userAccount?: string, reporterAccount?: string }} Complaint
  */
 
 const shownMax = 100;
@@ -27,12 +27,18 @@ function close({ id, reporter, user }, changed) {
     openForm({ title: "Close the report?", deed: "Close the report", content, save });
 }
 
+/** @param {string} name @param {string} [account] A button must not lead to the name's next holder. */
+function person(name, account = "present") {
+    if (account === "present") return button(name, () => openUser(name), "inline");
+    return `${name} (${account === "gone" ? "that account is gone" : "that account could not be checked"})`;
+}
+
 /** @param {Complaint} report @param {() => void} changed */
 function card(report, changed) {
     const { reporter, reportedAtMs, user, text, reason, group } = report;
-    const person = (/** @type {string} */ name) => button(name, () => openUser(name), "inline");
     return make("article", { class: "panel" },
-        make("p", {}, person(reporter), " says that ", person(user), group ? ` wrote in ${group}:` : " wrote:"),
+        make("p", {}, person(reporter, report.reporterAccount), " says that ", person(user, report.userAccount),
+            group ? ` wrote in ${group}:` : " wrote:"),
         make("blockquote", { dir: "auto" }, text),
         reason && make("p", { class: "small" }, "Reason: ", make("bdi", {}, reason)),
         make("div", { class: "heading" }, hint(`Reported: ${moment(reportedAtMs, Date.now())}`),

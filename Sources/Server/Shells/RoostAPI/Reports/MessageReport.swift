@@ -13,6 +13,16 @@ public struct MessageReport: Codable, Equatable, Sendable {
         let sentAt: WallTime?
     }
 
+    /// What has become of an account that a report names.
+    public enum AccountState: String, Codable, Sendable {
+        /// It still has the name.
+        case present
+        /// It is deleted or lost. Somebody else may have the name.
+        case gone
+        /// Its owners have not answered.
+        case unknown
+    }
+
     private static let textBytesMax = 2000
     private static let reasonBytesMax = 300
 
@@ -32,6 +42,10 @@ public struct MessageReport: Codable, Equatable, Sendable {
     public let group: String?
     /// When it was sent, in milliseconds since 1970.
     public let sentAtMs: WallTime?
+    /// The author's account today. It is not stored: only ``ReportStore/listed()`` sets it.
+    public internal(set) var userAccount: AccountState?
+    /// The same for the reporter.
+    public internal(set) var reporterAccount: AccountState?
 
     init(_ claim: Claim, by name: UserName, now: WallTime) throws(Denial) {
         if let group = claim.group, Address(group)?.isGroup != true {

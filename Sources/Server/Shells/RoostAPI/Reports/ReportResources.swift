@@ -27,12 +27,18 @@ public struct ReportResources: ClientFeature {
         let claim = try await RequestBody.decode(MessageReport.Claim.self, request, context)
         guard let author = UserName(claim.user) else { throw Denial.badUserName }
         let report = try MessageReport(claim, by: reporter, now: WallClock.now)
-        guard try await access.person(named: author, for: reporter, counting: .all) != nil else {
-            throw Denial.unknownUser
-        }
-        if try await ReportStore(registers: access.registers).add(report) { onReport(report) }
+        guard try await wasEverTaken(author, for: reporter) else { throw Denial.unknownUser }
+        let release: WallTime? = try await access.releaseTime(of: reporter)
+        if try await ReportStore(registers: access.registers).add(report, release: release) { onReport(report) }
         var response: Response = try Receipt(id: report.id).response(from: request, context: context)
         response.status = .created
         return response
+    }
+
+    /// An author must not escape a report by deleting the account.
+    private func wasEverTaken(_ name: UserName, for reporter: UserName) async throws(Denial) -> Bool {
+        if try await access.person(named: name, for: reporter, counting: .all) != nil { return true }
+        if try await access.account(named: name) != nil { return true }
+        return try await access.releaseTime(ofFree: name) != nil
     }
 }

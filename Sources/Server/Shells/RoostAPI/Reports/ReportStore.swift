@@ -22,13 +22,15 @@ public struct ReportStore: Sendable {
         self.registers = registers
     }
 
-    /// Stores a report. Returns `false` if it was there before.
-    func add(_ report: MessageReport) async throws -> Bool {
+    /// Stores a report. Returns `false` if it was there before. Reports from before the `release` of the reporter's
+    /// name are those of another person.
+    func add(_ report: MessageReport, release: WallTime?) async throws -> Bool {
         var isNew = false
         try await registers.update(Shelf.self, key: Self.key(of: report)) { shelf in
             let reports: [MessageReport] = shelf?.reports ?? []
             guard !reports.contains(report) else { return }
-            guard reports.count(where: { $0.reporter == report.reporter }) < Self.reportsPerPersonMax else {
+            let own: Int = reports.count { $0.reporter == report.reporter && $0.reportedAtMs >= release ?? 0 }
+            guard own < Self.reportsPerPersonMax else {
                 throw Self.refusal("you have \(Self.reportsPerPersonMax) open reports")
             }
             shelf = Shelf(reports: reports + [report])
@@ -45,6 +47,19 @@ public struct ReportStore: Sendable {
         var reports: [MessageReport] = []
         for key in 0..<Self.shelves { reports += try await registers.record(Shelf.self, key: "\(key)")?.reports ?? [] }
         return reports.sorted { ($0.reportedAtMs, $0.id) < ($1.reportedAtMs, $1.id) }
+    }
+
+    /// The same, with what has become of their accounts. A name can be given out again while its report is open.
+    public func listed() async throws -> [MessageReport] {
+        let reports: [MessageReport] = try await all()
+        let holders: NameHolders = try await NameHolders(
+            of: reports.flatMap { [$0.user, $0.reporter] }, access: AccountAccess(registers: registers))
+        return reports.map { report in
+            var listed: MessageReport = report
+            listed.userAccount = holders.account(report.user, at: min(report.sentAtMs ?? .highest, report.reportedAtMs))
+            listed.reporterAccount = holders.account(report.reporter, at: report.reportedAtMs)
+            return listed
+        }
     }
 
     /// Deletes reports.

@@ -35,7 +35,7 @@ struct OversightResources: AdminFeature {
         router.post("/admin/v1/import", use: AccountImport(admission: admission).respond)
         let store = ReportStore(registers: registers)
         router.get("/admin/v1/reports") { _, _ in
-            try await Response.detached { ReportsAnswer(reports: try await store.all()) }
+            try await Response.detached { ReportsAnswer(reports: try await store.listed()) }
         }
         router.post("/admin/v1/reports/close") { request, context in
             let closing: Closing = try await RoostAPI.RequestBody.decode(Closing.self, request, context)
