@@ -3,7 +3,7 @@ import RoostCore
 import RoostFrames
 
 /// The nodes that a client knows, and its connection to one of them.
-struct Network {
+package struct Network {
     private struct Stored: Codable {
         let given: [String]
         let listed: [String]
@@ -14,7 +14,8 @@ struct Network {
 
     private let given: [NodeAddress]
     /// Never empty. The first one is tried first.
-    private(set) var nodes: [NodeAddress]
+    package private(set) var nodes: [NodeAddress]
+    private var isShuffled: Bool = false
     /// Connects and reads; `nil` if the client has stopped.
     var task: Task<Void, Never>?
     var link: Link?
@@ -23,7 +24,7 @@ struct Network {
     var catchingUp: Task<Void, Never>?
     var watched: [Address] = []
 
-    init(given: [NodeAddress]) {
+    package init(given: [NodeAddress]) {
         self.given = given
         nodes = given
     }
@@ -47,10 +48,13 @@ struct Network {
         let current = nodes[0]
         nodes = [current] + given.filter { $0 != current }
         nodes.learn(listed)
+        isShuffled = false
     }
 
-    /// Chooses at random, so that the clients of a dead node spread over all others.
-    mutating func chooseAnotherNode() {
-        if nodes.count > 1 { nodes.swapAt(0, Int.random(in: 1..<nodes.count)) }
+    /// Gives each node its turn. The order is random, so that the clients of a dead node spread over all others.
+    package mutating func chooseAnotherNode() {
+        if !isShuffled { nodes[1...].shuffle() }
+        isShuffled = true
+        nodes.append(nodes.removeFirst())
     }
 }
