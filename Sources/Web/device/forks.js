@@ -110,7 +110,8 @@ async function repeatRemovals(state, shown, devices) {
  */
 export function replaceChain(state, { chain: known, sessions }, chain) {
     const [{ user }, kept] = [chain, sharedDevices(known, chain)];
-    const ended = removedFrom(state, known).filter((device) => !isNamed(chain, device));
+    const lost = state.people.get(user)?.offered ? known.devices.keys() : [];
+    const ended = [...removedFrom(state, known), ...lost].filter((device) => !isNamed(chain, device));
     state.people.change(user, { ended: ended.slice(-entriesMax), offered: undefined });
     const left = new Map([...sessions].filter(([device]) => kept.includes(device)));
     state.contacts.set(user, { chain: forgetRemoved(chain), sessions: left });

@@ -108,6 +108,16 @@ test("forks: a lost end is awaited until a device lacks it, and its removals are
     same(standing(state), ["1", "removalUndone"]);
 });
 
+test("forks: a device whose loss the person has agreed to counts as removed", async () => {
+    const [state, start] = [await knowing("1+2"), await chainOf("")];
+    state.people.change("bob", { verified: toBase64(start.heads[1]) });
+    state.link.lagging.add("bob");
+    await show(state, start);
+    agreeToPerson(state, "bob");
+    await show(state, await chainOf("1+2"));
+    same(standing(state), ["1", "removalUndone"]);
+});
+
 test("forks: a device repeats the lost removals of its account, which ends the wait of a contact", async () => {
     const [own, contact] = [await knowing("1+2 1-2", await device("1")), await knowing("1+2 1-2")];
     const shown = await chainOf("1+2 1+3");

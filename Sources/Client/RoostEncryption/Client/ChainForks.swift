@@ -14,7 +14,7 @@ struct ChainForks: Equatable, Sendable {
         case ask
     }
 
-    /// The devices and codes whose removal is only in chains that were replaced.
+    /// The devices and codes whose removal is only in chains that were replaced, or whose loss the person agreed to.
     private(set) var ended: [DeviceID] = []
     /// The chain that waits for the person.
     private(set) var offered: DeviceChain?
@@ -49,7 +49,8 @@ struct ChainForks: Equatable, Sendable {
     /// Notes that `shown` has taken the place of `known`.
     mutating func replace(_ known: DeviceChain, by shown: DeviceChain) {
         let named: Set<DeviceID> = Set((shown.devices + shown.removed).map(\.id))
-        ended = removed(from: known).filter { !named.contains($0) }.suffix(DeviceChain.entriesMax)
+        let lost: [DeviceID] = offered == nil ? [] : known.devices.map(\.id)
+        ended = (removed(from: known) + lost).filter { !named.contains($0) }.suffix(DeviceChain.entriesMax)
         offered = nil
     }
 

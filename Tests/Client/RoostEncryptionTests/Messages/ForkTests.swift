@@ -71,6 +71,15 @@ import Testing
         #expect(bob.shown == [.text("secret")])
     }
 
+    @Test func `a device whose loss the person has agreed to counts as removed`() throws {
+        try show("1+2")
+        try server.pass(to: alice) { session, _, _ in session.verify(bob.user) }
+        try show("")
+        try server.pass(to: alice) { $0.agree(to: start.user, now: $1, random: &$2) }
+        try show("1+2")
+        #expect(readers == "1" && alice.session.forkUndoesRemoval(of: bob.user) == true)
+    }
+
     @Test func `a removed device does not come back in two steps`() throws {
         for steps in ["1+2 1-2", "", "1+2"] { try show(steps) }
         #expect(readers == "1" && alice.session.forkUndoesRemoval(of: bob.user) == true)
