@@ -53,6 +53,24 @@ import Testing
         #expect(mallory.shown.contains(secret) != wasUsed)
     }
 
+    @Test(arguments: [true, false])
+    func `a signature of an unknown device gives nothing away until a member agrees`(isInvitation: Bool) throws {
+        try server.send(.text("before"), from: bob, to: group)
+        let body = try #require(bob.posts.last).body
+        let version = server.members.version + 1
+        let forged = GroupSignature(
+            [UInt8](repeating: 1, count: 64), device: 777, version: version, isInvitation: isInvitation)
+        try server.edit(addMallory, by: alice, forged)
+        try server.pass(to: mallory) { $0.agree(toMembersOf: server.address, now: $1, random: &$2) }
+        try server.deliver(body, from: bob, to: group, on: mallory)
+        try server.send(.text("trust me"), from: mallory, to: group)
+        try tellSecret(by: bob)
+        #expect(bob.wasTold(.membersUnconfirmed(group)) && mallory.shown.isEmpty)
+        try server.pass(to: alice) { $0.agree(toMembersOf: server.address, now: $1, random: &$2) }
+        try server.send(.text("welcome"), from: alice, to: group)
+        #expect(mallory.shown.contains(secret) && mallory.shown.contains(.text("before")))
+    }
+
     @Test func `the invitation of another person, and a link that nobody has signed, let nobody in`() throws {
         try server.edit(addMallory, by: alice, server.signature(of: alice, adding: bob, isInvitation: true))
         try tellSecret(by: bob)
@@ -152,7 +170,7 @@ import Testing
         let posts = Set(bob.posts.map(\.id))
         try server.pass(to: bob) { session, _, _ in session.stale(posts, other: .max) }
         #expect(alice.shown.isEmpty)
-        try server.wait(seconds: 35)
+        try server.wait(seconds: 12)
         #expect(alice.shown == [secret])
     }
 

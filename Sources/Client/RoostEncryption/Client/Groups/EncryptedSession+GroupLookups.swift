@@ -68,9 +68,12 @@ extension EncryptedSession {
     }
 
     /// Notes that there is a newer version of a list.
-    mutating func expectEvent(after list: MemberList, now: WallTime) {
-        guard link.groups.lags[list.group]?.version != list.version else { return }
-        link.groups.lags[list.group] = GroupLookups.Lag(version: list.version, since: now)
+    mutating func expectEvent(after list: MemberList, until end: WallTime) {
+        if let lag = link.groups.lags[list.group], lag.version == list.version {
+            link.groups.lags[list.group]?.fetchAt = min(lag.fetchAt, end)
+        } else {
+            link.groups.lags[list.group] = GroupLookups.Lag(version: list.version, fetchAt: end)
+        }
     }
 
     /// Fetches the lists that no event has brought.
@@ -81,7 +84,7 @@ extension EncryptedSession {
         }
         link.groups.followed = link.groups.followed.filter { keys.members(of: $0) == nil }
         link.groups.lags = link.groups.lags.filter { keys.members(of: $0.key)?.version == $0.value.version }
-        let late = link.groups.lags.filter { now.since($0.value.since) >= GroupLookups.Lag.timeout }
+        let late = link.groups.lags.filter { now >= $0.value.fetchAt }
         for group in link.groups.followed.union(late.keys).sorted() where groupItems[group] == nil {
             fetchList(of: group, now: now)
         }

@@ -127,7 +127,7 @@ extension EncryptedSession {
         case .same, .older: break
         case .hidden:
             if let list = keys.members(of: place.to), opened.view.other > list.version {
-                expectEvent(after: list, now: now)
+                expectEvent(after: list, until: now + GroupLookups.Lag.timeout)
                 link.groups.lags[place.to]?.witness = place.from
             } else {
                 link.groups.claims[place.from] = GroupLookups.Claim(group: place.to, length: opened.view.own)

@@ -42,13 +42,15 @@ extension EncryptedSession {
                 continue
             }
             guard drafts.allSatisfy({ $0.version <= list.version }) else {
-                expectEvent(after: list, now: now)
+                expectEvent(after: list, until: now + GroupLookups.Lag.draftTimeout)
                 continue
             }
             // After `STALE_KEYS`, a message must not overtake the sender key that was taken back with it.
             var isKeyWaiting = false
             for draft in drafts {
                 guard let slots = draft.slots else { continue }
+                let isDoubted: Bool = !list.isAgreed && !slots.allSatisfy { list.trusted.contains($0.user) }
+                if isDoubted, case .resent = Content(draft.content.bytes) { continue }
                 if !awaitKeys(of: slots.map(\.user), for: draft, now: now) {
                     postSlots(draft, list, now: now, random: &random)
                 } else if !isKeyWaiting, case .groupKeys = Content(draft.content.bytes) {

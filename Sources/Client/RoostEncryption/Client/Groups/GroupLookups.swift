@@ -15,9 +15,11 @@ struct GroupLookups: Equatable, Sendable {
     struct Lag: Equatable, Sendable {
         /// How long the missing event may take. A full mailbox leaves events out.
         static let timeout = TimeSpan.seconds(30)
+        /// The same while a message of this device waits for it.
+        static let draftTimeout: TimeSpan = .seconds(10)
 
         let version: UInt32
-        let since: WallTime
+        var fetchAt: WallTime
         /// A member whose view has the newer version.
         var witness: UserName?
     }
