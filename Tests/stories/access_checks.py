@@ -164,7 +164,7 @@ def answers_of_regions(world):
 def alarms(world):
     """Their causes are over by now."""
     for site in world.serving():
-        site.follower.wait_until_saved()
+        site.wait_until_saved()
         world.wait_for("the alarms end", lambda site=site: not site.problems() & {"twoGenerations", "backupLags"}, 1)
 
 

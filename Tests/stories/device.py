@@ -54,7 +54,10 @@ class Device:
         def attempt():
             printed = self.terminal.enter(*lines)
             found = re.search(answer, printed)
-            assert found or re.search("retry|try again", printed), f"{self.name} typed {lines}, and got:\n{printed}"
+            may_repeat = re.search("retry|try again|nobody has confirmed the members of ~", printed)
+            assert found or may_repeat, f"{self.name} typed {lines}, and got:\n{printed}"
+            if not found:
+                self.follow_advice()
             return found
 
         return self.terminal.wait_for(f"an answer to {lines}", attempt, 0.5)

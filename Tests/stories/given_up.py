@@ -118,6 +118,9 @@ def take_group_back(model, group, saved):
         if member not in later.members or not member.exists:
             group.unseat(member)
             group.doubtful.append(member)
+    # Seats go by name, so the same holds for people who have got their names back.
+    group.doubtful += [each for each in model.accounts if {*each.earlier} & {*group.doubtful}]
+    group.awaited = []
     if group.grants != later.grants:
         group.forget("group link")
     model.groups.setdefault(group.name, group)
@@ -141,6 +144,7 @@ def lose_account(model, account):
         if account in group.members:
             group.unseat(account)
             group.doubtful.append(account)
+            group.awaited.append(account)
     for message in model.messages:
         message.due.pop(account, None)
         # Nobody can fetch the keys that open it.

@@ -49,6 +49,8 @@ class Account(Owner):
     blocked: set[str] = field(default_factory=set)
     # When a device last reported its chats as saved. None if that backup may be damaged.
     saved: int | None = None
+    # The lost accounts of the same person, if an operator has given the name back.
+    earlier: list["Account"] = field(default_factory=list)
 
     @property
     def exists(self):
@@ -70,6 +72,8 @@ class Group(Owner):
     members: list[Account]
     # They may or may not have a seat.
     doubtful: list[Account] = field(default_factory=list)
+    # Of these, the lost accounts whose seats wait for `roost user add`.
+    awaited: list[Account] = field(default_factory=list)
 
     def unseat(self, account):
         self.members = [member for member in self.members if member is not account]

@@ -127,7 +127,7 @@ def keep_logs(world, folder):
     for device in world.devices.values():
         (folder / f"{device.name}.txt").write_text(device.output())
     for region, site in world.sites.items():
-        shutil.copy(site.follower.log, folder / f"{region}-follower.log")
+        shutil.copy(site.follower_log, folder / f"{region}-follower.log")
         for number, node in enumerate(site.arguments):
             shutil.copy(node.folder / "log", folder / f"{region}-{number}.log")
 

@@ -6,8 +6,9 @@ from . import inventing, pairs, playing, step
 from .shrinking import shrink
 
 LOGS = build.REPORTS / "stories"
-# Seconds until something counts as stuck. Each failing play waits that long. Clients have waits of 10 seconds.
-PATIENCE = 30
+# Seconds until something counts as stuck. Each failing play waits that long. A client can need 45 seconds to try three
+# nodes.
+PATIENCE = 60
 
 
 class Search:

@@ -7,11 +7,10 @@ import signal
 import tempfile
 
 from harness import nodes
+from harness.follower import Follower
 from harness.operating import admin_request, finish
 from operators.restoring.case import OPTIONS
 from released.requesting import data_of
-
-from .follower import Follower
 
 SETTINGS = [*OPTIONS, "--no-web", "--logins-per-minute", "0"]
 
@@ -34,7 +33,9 @@ class Site:
         self.nodes, self.old_nodes = [], []
         self.arguments = {}
         self.backups = None
-        self.follower = Follower(self)
+        self.follower, self.follower_log = None, world.folder / f"follower-{port}.log"
+        self.follower_log.touch()
+        world.callback(self.stop_following)
 
     @property
     def node(self):
@@ -70,7 +71,7 @@ class Site:
         node.wait_until_ready("/livez")
 
     def stop(self):
-        self.follower.stop()
+        self.stop_following()
         for node in self.nodes:
             node.kill()
 
@@ -98,6 +99,20 @@ class Site:
             return not result.returncode
 
         self.world.wait_for("the end of the follower's own backup", attempt, 0.5)
+
+    def follow(self):
+        with self.follower_log.open("ab") as log:
+            self.follower = Follower(self.command("backup", self.backups), log)
+        self.wait_until_saved()
+
+    def stop_following(self):
+        if self.follower:
+            self.follower.stop()
+            self.follower = None
+
+    def wait_until_saved(self):
+        if self.follower:
+            self.follower.wait_until_saved(self.overview, lambda: self.world.now().timestamp(), self.world.patience)
 
     def overview(self):
         return json.loads(admin_request(self.node, "/admin/v1/overview"))

@@ -20,7 +20,7 @@ def test_a_seed_always_gives_the_same_long_stories(roost):
     # Hypothesis parses all modules of its process, and this one has those of every test.
     command = build.ROOT / "Tests/tool", "stories", roost, "--list", "--seed", 1, "--count", 2
     printed = run(*command)
-    first, second = map(step.read, printed.splitlines())
+    first, second = map(step.read, printed.splitlines()[-2:])
     assert len(first) > 20 and first != second
     assert run(*command) == printed
 

@@ -4,12 +4,11 @@ import datetime
 import json
 import re
 import shutil
-import subprocess
-import time
 
 import pytest
 
 from harness import build, nodes, people
+from harness.follower import Follower
 from harness.http_client import request
 from harness.memory_s3 import MemoryS3
 from harness.operating import admin_request, finish
@@ -43,27 +42,18 @@ class Site(Service):
         return finish(self.roost, *words, "--data", self.node.folder / "data", code=code)
 
     def follow(self):
-        words = [self.roost, "backup", *self.target, "--follow", "--pace", 100, "--data", self.node.folder / "data"]
-        self.follower = subprocess.Popen(list(map(str, words)))
+        self.follower = Follower([self.roost, "backup", *self.target, "--data", self.node.folder / "data"])
         self.wait_until_saved()
 
     def stop_following(self):
         if self.follower:
-            self.follower.kill()
-            self.follower.wait()
+            self.follower.stop()
 
     def overview(self):
         return json.loads(admin_request(self.nodes[-1], "/admin/v1/overview"))
 
     def wait_until_saved(self):
-        def is_saved():
-            assert self.follower.poll() is None
-            return self.overview().get("follower", {}).get("savedAtMs", 0) > now
-
-        # The node counts the lag from the arrival of a report, so a slow one names too late a time.
-        for _ in range(2):
-            now = time.time() * 1000
-            wait_for("the changes are saved", is_saved, 0.2)
+        self.follower.wait_until_saved(self.overview)
 
     def restore(self, *options):
         """Destroys all disks first."""

@@ -40,16 +40,49 @@ class SignUp(Step):
             world.route(site, "POST /v1/users", body).ok()
         else:
             admin_request(site.node, "/admin/v1/users", body)
+        self.start_device(world)
+
+    def start_device(self, world):
         device = world.new_device(self.name)
-        device.start(self.home(world.model), "--password", body["password"])
+        device.start(self.home(world.model), "--password", password(world.model.now))
         device.ask("/devices", answer="(?<!not linked), this device")
 
     def note(self, model):
+        self.add_account(model)
+        model.regions[self.region].end("invitation")
+
+    def add_account(self, model):
         account = Account(name=self.name, born=model.now, home=self.home(model))
         account.renew("password", model.now)
         model.add_device(account)
         model.accounts.append(account)
-        model.regions[self.region].end("invitation")
+        return account
+
+
+class GiveBack(SignUp):
+    """The operator adds the account of a person whom an open loss lists. It has the lost one's seats."""
+
+    weight = 2
+    needs = "link_region", "unlink_region"
+
+    def allowed(self, model):
+        return super().allowed(model) and model.state(self.name) == "lost"
+
+    def perform(self, world):
+        if self.name not in world.closed_names():
+            raise Declined
+        world.sites[self.region].operate("user", "add", self.name, "--password", password(world.model.now))
+        self.start_device(world)
+
+    def note(self, model):
+        lost, account = model.holder(self.name), self.add_account(model)
+        account.earlier = [*lost.earlier, lost]
+        for group in model.groups.values():
+            if lost in group.awaited:
+                group.doubtful = [each for each in group.doubtful if each not in account.earlier]
+                group.members.append(account)
+            elif lost in group.doubtful:
+                group.doubtful.append(account)
 
 
 class Invite(Step):

@@ -141,4 +141,4 @@ class DissolveGroup(RenewGroupLink):
     def note(self, model):
         group = model.groups[self.group]
         group.end("group link")
-        group.admin, group.members, group.doubtful = None, [], []
+        group.admin, group.members, group.doubtful, group.awaited = None, [], [], []

@@ -61,7 +61,7 @@ class CutRegion(Step):
         return len(model.regions) > 1
 
     def perform(self, world):
-        world.sites[self.region].follower.wait_until_saved()
+        world.sites[self.region].wait_until_saved()
         for node in world.sites[self.region].nodes:
             node.freeze()
 
@@ -99,7 +99,7 @@ class UnlinkRegion(Step):
 
     def perform(self, world):
         if not world.model.silent:
-            world.sites[self.region].follower.wait_until_saved()
+            world.sites[self.region].wait_until_saved()
         world.sites[self.region].stop()
         for account in world.model.accounts:
             for device in world.devices_of(account) if account.home == self.region else []:
@@ -168,8 +168,7 @@ class PassWeeks(Step):
         world.wait_until_linked(world.serving())
         for region in world.model.regions.values():
             if region.is_followed:
-                world.sites[region.name].follower.start()
-                world.sites[region.name].follower.wait_until_saved()
+                world.sites[region.name].follow()
 
     def note(self, model):
         model.day += self.days

@@ -57,8 +57,7 @@ class Follow(Step):
 
     def perform(self, world):
         require(world, "backup", "unfollow")
-        world.sites[self.region].follower.start()
-        world.sites[self.region].follower.wait_until_saved()
+        world.sites[self.region].follow()
 
     def note(self, model):
         model.backups.setdefault(self.region, given_up.Backup(model, self.region))
@@ -77,8 +76,8 @@ class Unfollow(Step):
 
     def perform(self, world):
         site = world.sites[self.region]
-        site.follower.wait_until_saved()
-        site.follower.stop()
+        site.wait_until_saved()
+        site.stop_following()
         site.operate("backup", "unfollow")
         world.wait_for("status forgets the follower", lambda: "follower" not in site.overview(), 0.3)
 
@@ -102,7 +101,7 @@ class Restore(Step):
 
     def perform(self, world, *options):
         site, is_alone = world.sites[self.region], other_than(self.region) not in world.model.regions
-        site.follower.wait_until_saved()
+        site.wait_until_saved()
         site.replace_nodes()
         self.fill(site, *options, *["--alone"] * is_alone)
         if not is_alone:
@@ -162,7 +161,7 @@ class RestoreUntil(Restore):
 
     def perform(self, world):
         site = world.sites[self.region]
-        site.follower.wait_until_saved()
+        site.wait_until_saved()
         before = world.now()
         for account in [each for each in world.model.present() if each.home == self.region]:
             Disable(account.name).perform(world)
@@ -201,7 +200,7 @@ class AcceptLosses(Step):
     needs = "link_region", "unlink_region"
 
     def allowed(self, model):
-        return "lost" in map(model.state, NAMES)
+        return any(account.state == "lost" for account in model.accounts)
 
     def perform(self, world):
         require(world, "losses")
@@ -212,3 +211,7 @@ class AcceptLosses(Step):
         for site in world.serving():
             site.operate("losses", "accept", "--all")
         assert not world.closed_names(), "names stay closed"
+
+    def note(self, model):
+        for group in model.groups.values():
+            group.awaited = []

@@ -2,6 +2,7 @@
 
 import hashlib
 import itertools
+import json
 
 from harness import nodes
 from operators.restoring.case import upload
@@ -169,17 +170,23 @@ class Report(Step):
         reader = model.holder(self.name)
         return [
             message for message in model.messages
-            if message.author is model.holder(self.other) and reader.devices[-1] in message.due.get(reader, [])]
+            if message.author.name == self.other and reader.devices[-1] in message.due.get(reader, [])]
 
     def allowed(self, model):
         return model.is_present(self.name) and self.messages(model)
 
     def perform(self, world):
-        device = world.device(self.name)
-        if not (line := device.line(self.messages(world.model)[-1].text)):
+        device, message = world.device(self.name), self.messages(world.model)[-1]
+        if not (line := device.line(message.text)):
             raise Declined
         answer = device.terminal.enter(f"/report #{line.number} rude")
         site = world.sites[device.region]
-        world.expect(line.text in site.operate("reports", "--json"), "a report reaches the operators", answer)
+        reports = json.loads(site.attempt("reports", "--json", code=0).stdout)["reports"]
+        found = [report for report in reports if line.text in report["text"]]
+        world.expect(found, "a report reaches the operators", answer)
+        # Release 0.7 lacks the field.
+        if found and "userAccount" in found[0] and message.author.state != "unknown":
+            expected = "present" if message.author.exists else "gone"
+            world.expect(found[0]["userAccount"] == expected, "a report is about its author's account", str(found))
         if "is reported" in answer:
             site.operate("reports", "close", "--from", self.name)
