@@ -331,7 +331,7 @@ let package = Package(
         tests("Protocol/RoostTypingTests", ["RoostCore", "RoostTyping", "RoostConnection"]),
         tests("Protocol/RoostFilesTests", ["RoostCore", "RoostFiles"]),
         tests("Protocol/RoostFrameCodecTests", ["RoostCore", "RoostFrames", "RoostFrameCodec", "RoostTestSize"]),
-        tests("Client/RoostClientTests", ["RoostCore", "RoostEncryption", "RoostClient"]),
+        tests("Client/RoostClientTests", ["RoostCore", "RoostEncryption", "RoostConnection", "RoostClient"]),
         tests(
             "Client/RoostConnectionTests",
             [
