@@ -86,6 +86,10 @@ struct BackupTests {
 
         /// The last byte of each message that Bob gets, after a restart of all nodes.
         mutating func waiting() throws -> [UInt8] {
+            let early = cluster.connect(bob, 3)
+            #expect(cluster.deliveries(early).isEmpty, "nobody comes in before the restore has finished")
+            let end = RingChange.restore(from: BackupTests.restoration, to: BackupTests.restoration.at(.finished))
+            try cluster.changeRing(end, telling: Array(cluster.ids.indices))
             for node in cluster.ids.indices { try cluster.restart(node) }
             cluster.pass(.seconds(5))
             let client = cluster.connect(bob, 3)

@@ -3,13 +3,14 @@ import RoostFrames
 import RoostMessages
 import RoostNode
 import RoostRegisters
+import RoostRing
 import RoostSession
 import Testing
 
 @Suite("Logins without a gateway")
 struct LoginTests {
-    @Test func `a token is called invalid only if the register could be read`() throws {
-        let bench = try PartBench()
+    @Test func `a token is called invalid only if the register could be read, and no restore is under way`() throws {
+        var bench = try PartBench()
         let secret = [UInt8](repeating: 1, count: AccessToken.secretBytes)
         let token = AccessToken(user: try #require(bench.alice.user), device: 1, secret: secret)
         func end(after answer: RegisterAnswer) -> SessionAction? {
@@ -22,5 +23,9 @@ struct LoginTests {
         #expect(end(after: .value([])) == .close(.unauthenticated))
         #expect(end(after: .value([255])) == .close(.unavailable))
         #expect(end(after: .unavailable) == .close(.unavailable))
+        let id = bench.ring.clusterID
+        let restoration = Restoration(origin: id, generation: 1, backupAt: 1, restoredAt: 2, isUnderWay: true)
+        bench.view.adopt(RingTable(try .first(clusterID: id, members: bench.ring.members, restoration: restoration)))
+        #expect(end(after: .value([])) == .close(.unavailable))
     }
 }

@@ -8,6 +8,7 @@ import RoostSession
 /// The check of a session's token against its account.
 package struct Login {
     static let disabled = ErrorFrame(.accountDisabled, "the account is disabled: contact the operator of this service")
+    private static let restoring: ErrorFrame = .init(.unavailable, "the server is being restored: try again later")
 
     /// Notes the device's connection. The account is changed at most once a day for this, or when another device has
     /// been idle for too long.
@@ -27,7 +28,7 @@ package struct Login {
         (self.session, self.token, self.answer, self.idleDays) = (session, token, answer, idleDays)
         stored = answer.decided.flatMap(Account.init(stored:))
         account = stored
-        guard idleDays > 0, stored?.allows(token) == true else { return }
+        guard idleDays > 0, stored?.allows(token) == true, view.ring?.restoration?.isUnderWay != true else { return }
         let time: WallTime = view.clock.visitTime(now: now)
         let rewoundAt: WallTime = min(view.rewind(of: Address(token.user))?.restoredAt ?? 0, time)
         account?.renewVisits(at: rewoundAt)
@@ -39,6 +40,10 @@ package struct Login {
 
     /// Welcomes the session, or refuses it.
     package func admit(_ state: inout GatewaySession, _ view: GatewayView, into output: inout [SessionAction]) {
+        // The connection may be older than the restore, which has not written all devices and removals yet.
+        guard view.ring?.restoration?.isUnderWay != true else {
+            return state.machine.refused(Login.restoring, into: &output)
+        }
         guard let stored, let account, account.allows(token) else {
             return state.machine.refused(refusal, into: &output)
         }
