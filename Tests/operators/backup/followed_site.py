@@ -2,12 +2,10 @@
 
 import json
 import re
-import subprocess
-import time
 
+from harness.follower import Follower
 from harness.http_client import request
 from harness.operating import admin_request, finish
-from harness.waiting import wait_for
 from operators.restored.service import Service
 
 PASSWORD = "correct horse"
@@ -34,32 +32,21 @@ class Site(Service):
         return finish(self.roost, *words, "--data", self.node.folder / "data", code=code)
 
     def start_following(self, log=None):
-        words = [self.roost, "backup", *self.target, "--follow", "--pace", 100, "--data", self.node.folder / "data"]
-        self.follower = subprocess.Popen(list(map(str, words)), stderr=log)
+        self.follower = Follower([self.roost, "backup", *self.target, "--data", self.node.folder / "data"], log)
 
     def follow(self):
-        before = set(self.backups.glob("*.index"))
         self.start_following()
         self.wait_until_saved()
-        # Its own backup counts as saved, although it has yet to catch up.
-        if not before or before != set(self.backups.glob("*.index")):
-            self.wait_until_saved()
 
     def stop_following(self):
         if self.follower:
-            self.follower.kill()
-            self.follower.wait()
+            self.follower.stop()
 
     def overview(self):
         return json.loads(admin_request(self.nodes[-1], "/admin/v1/overview"))
 
     def wait_until_saved(self):
-        def is_saved():
-            assert self.follower.poll() is None
-            return self.overview().get("follower", {}).get("savedAtMs", 0) > now
-
-        now = time.time() * 1000
-        wait_for("the changes are saved", is_saved, 0.2)
+        self.follower.wait_until_saved(self.overview)
 
     def restore(self, *options):
         """Destroys all disks first."""
