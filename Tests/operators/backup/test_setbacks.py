@@ -108,7 +108,6 @@ def expect_both_choices(site):
 
 @pytest.mark.parametrize(("lose", "then"), [
     (cut_the_log, save_and_accept),
-    (put_back_a_copy, save),
     (cut_the_log, accept_and_back_up),
     pytest.param(cut_the_log, save, marks=pytest.mark.long),
     pytest.param(cut_the_log, nightly, marks=pytest.mark.long),
@@ -118,6 +117,16 @@ def test_a_restore_stops_and_names_both_sides(site, lose, then):
     begin(site)
     lose(site)
     then(site)
+    expect_both_choices(site)
+
+
+def test_an_older_copy_is_a_loss_that_keeps_the_earlier_backup(site):
+    begin(site)
+    put_back_a_copy(site)
+    save(site)
+    nightly(site)
+    assert [loss["cause"] for loss in json.loads(site.ask("losses", "--json", code=None).stdout)["losses"]] == [
+        "olderCopy"]
     expect_both_choices(site)
 
 

@@ -7,6 +7,8 @@ public protocol FollowedCluster: BackupCluster {
     func changes(after cursor: [UInt8]) async throws -> ChangeRound
     /// When it last found a loss that may have taken registers, among the open and the accepted ones; 0 for never.
     func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime)
+    /// Makes it record a loss that it has not noticed, and rewind.
+    func recordOlderCopy() async throws
 }
 
 /// Saves a cluster's changes, one step after the other. Any step may fail, and the next one misses nothing.

@@ -17,6 +17,7 @@ public struct SetbackSearch: Sendable {
     }
 
     /// The setback that a new backup of this number must note: a new one, or else the last one of this cluster.
+    /// A cluster that knows nothing of a new one is told.
     func latest(before number: Int, in archive: BackupArchive) async throws -> Setback? {
         let saved = try await ChangeArchive(target, keys: archive.keys)
         guard !saved.lengths.isEmpty else { return nil }
@@ -34,12 +35,16 @@ public struct SetbackSearch: Sendable {
         guard hasNewLoss || round?.isComplete != true else { return known }
         // The accounts come first: their slots answer only after their losses are recorded.
         let undone: Set<String> = try await undone(by: files, in: saved, facts)
-        let (open, accepted): (WallTime, WallTime) = try await cluster.lossesFoundAt()
+        var (open, accepted): (WallTime, WallTime) = try await cluster.lossesFoundAt()
         let covered: WallTime = known?.lossAt ?? 0
-        let hasLost: Bool =
+        let isRecorded: Bool =
             open > max(covered, head.round.lossAt) || accepted > max(covered, head.readAt, last.time)
-            || hasNewLoss && facts.generation > last.facts.generation
-        guard hasLost || !undone.isEmpty else { return known }
+        let hasRewound: Bool = hasNewLoss && facts.generation > last.facts.generation
+        guard isRecorded || hasRewound || !undone.isEmpty else { return known }
+        if !isRecorded, !undone.isEmpty {
+            try await cluster.recordOlderCopy()
+            (open, accepted) = try await cluster.lossesFoundAt()
+        }
         return Setback(
             before: min(max(last.number, head.base), number - 1), after: number,
             undone: BackupGaps(accounts: undone), lossAt: max(covered, open, accepted),

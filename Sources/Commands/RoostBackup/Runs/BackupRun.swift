@@ -69,11 +69,15 @@ public struct BackupRun: Sendable {
         // A run that was killed has left packs, whose space this one may need.
         try await target.delete(catalog.unused(archive.lengths.keys, by: Set(archive.numbers)))
         let retention: Retention = catalog.retention.changed(by: change)
-        var new = BackupIndex(
-            number: (archive.numbers.first ?? 0) + 1, time: now, facts: facts, keep: retention.last, key: keys?.active)
+        let number: Int = (archive.numbers.first ?? 0) + 1
+        // Before the accounts are read, because later changes can hide a setback. A new one can rewind the cluster.
+        let setback: Setback? = try await search?.latest(before: number, in: archive)
+        let present: ClusterFacts = setback?.after == number ? try await cluster.facts() : facts
+        var new = BackupIndex(number: number, time: now, facts: present, keep: retention.last, key: keys?.active)
         new.notes = BackupNotes(
             isWithoutMedia: files == nil, weekly: retention.weekly, monthly: retention.monthly,
             previous: catalog.newest?.time ?? 0)
+        new.notes?.setback = setback
         if let changes { new.notes?.lastChange = try await ChangeArchive(changes, keys: keys).end() }
         let (index, recheckedBytes): (BackupIndex, Int) = try await save(new, in: archive, &catalog)
         catalog.add(index)

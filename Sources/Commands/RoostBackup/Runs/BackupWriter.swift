@@ -26,8 +26,6 @@ struct BackupWriter {
     }
 
     mutating func write(on base: [Pack]) async throws -> BackupIndex {
-        // At the start, because later changes can hide a setback. At the end, for one during the run.
-        try await noteSetback()
         reused = base.map(\.emptied)
         var sweep = SlotSweep(base)
         while slot < index.facts.slots {
@@ -56,6 +54,7 @@ struct BackupWriter {
         return index
     }
 
+    /// Notes one that has happened during the run.
     private mutating func noteSetback() async throws {
         guard index.newSetback == nil else { return }
         let setback: Setback? = try await run.search?.latest(before: index.number, in: archive)

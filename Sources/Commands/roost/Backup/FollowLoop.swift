@@ -113,6 +113,14 @@ extension ClusterRestoration: FollowedCluster {
         }
     }
 
+    func recordOlderCopy() async throws {
+        do {
+            try await admin.post("/admin/v1/losses/older-copy", json: [String: String]())
+        } catch ClientError.refused(_, status: 404, _, _) {
+            // Release 0.7 records no losses, and so no backup of it is deleted.
+        }
+    }
+
     func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime) {
         // These take nothing that this cluster's registers ever had.
         let others: Set<String> = ["damagedFile", "incompleteBackup", Loss.lostRegion, Loss.uncheckedRegion]

@@ -51,6 +51,7 @@ struct LossesCommand: AsyncParsableCommand {
 
         private static let causes: [String: String] = [
             "damagedLog": "a damaged log", "damagedFile": "damaged files", "lostOwners": "owners that were given up",
+            "olderCopy": "the nodes lack changes that their backup has, as on an older copy. See roost backup list",
             "incompleteBackup": "the backup that was restored lacked it",
             Loss.lostRegion: "a region that was unlinked, or restored from an earlier time",
             Loss.uncheckedRegion: "a link or an unlink that is not complete. If it has ended, run it again. "

@@ -53,7 +53,7 @@ package struct Administration {
             UpgradeResources(control: control),
             DrainResources(drain: drain, control: control),
             restoration,
-            RestoredLosses(exchange: losses),
+            RestoredLosses(exchange: losses), OlderCopyResource(exchange: losses),
             regions,
             regions.desk,
             signUps,

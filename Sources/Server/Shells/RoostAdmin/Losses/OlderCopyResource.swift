@@ -1,0 +1,29 @@
+import Hummingbird
+import RoostAPI
+import RoostControl
+import RoostCore
+import RoostOverview
+import RoostRing
+import RoostTransport
+
+/// A backup has found that the cluster lacks changes which its target has. The nodes cannot see that themselves if they
+/// run on older copies of their directories. They go on as after any other loss of unknown records.
+struct OlderCopyResource: AdminFeature {
+    let exchange: LossExchange
+
+    func add(to router: Router<ResourceContext>) {
+        router.answer(post: "/admin/v1/losses/older-copy") { (_: [String: String]) in ["id": try await record()] }
+    }
+
+    /// The rewind comes first, because nobody repeats the request once the loss is recorded.
+    private func record() async throws -> String {
+        guard let ring = await exchange.control.record() else { throw Denial.unavailable }
+        switch try await exchange.control.change(.rewind(Rewind(at: WallClock.now), from: ring.restoration)) {
+        case .made, .refused: break
+        default: throw Denial.unavailable
+        }
+        var lost = LostData()
+        lost.holdsAllNames = true
+        return try await exchange.record(lost, cause: "olderCopy").id
+    }
+}
