@@ -52,7 +52,7 @@ public struct ReportStore: Sendable {
     /// The same, with what has become of their accounts. A name can be given out again while its report is open.
     public func listed() async throws -> [MessageReport] {
         let reports: [MessageReport] = try await all()
-        let holders: NameHolders = try await NameHolders(
+        let holders: ReportedNames = try await ReportedNames(
             of: reports.flatMap { [$0.user, $0.reporter] }, access: AccountAccess(registers: registers))
         return reports.map { report in
             var listed: MessageReport = report

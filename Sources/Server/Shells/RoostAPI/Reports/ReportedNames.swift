@@ -1,7 +1,7 @@
 import RoostCore
 
 /// Tells today's holders of some names from earlier ones.
-struct NameHolders {
+struct ReportedNames {
     private enum Holder {
         case nobody
         case person(after: WallTime?)
