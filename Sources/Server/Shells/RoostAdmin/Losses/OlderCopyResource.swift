@@ -17,10 +17,10 @@ struct OlderCopyResource: AdminFeature {
 
     /// The rewind comes first, because nobody repeats the request once the loss is recorded.
     private func record() async throws -> String {
-        guard let ring = await exchange.control.record() else { throw Denial.unavailable }
-        switch try await exchange.control.change(.rewind(Rewind(at: WallClock.now), from: ring.restoration)) {
+        let ring: EpochRecord? = await exchange.control.record()
+        switch try await exchange.control.change(.rewind(Rewind(at: WallClock.now), from: ring?.restoration)) {
         case .made, .refused: break
-        default: throw Denial.unavailable
+        default: throw Denial.retry("the cluster cannot rewind without a majority of its nodes")
         }
         var lost = LostData()
         lost.holdsAllNames = true
