@@ -119,16 +119,14 @@ export async function changeMembers(members, { version, added = [], removed = []
         // The signature covers only 32 bits of the version, so the upper bound matters.
         const isInvited = !!invitedAt && !isOpen && added.length === 1 && Number.isInteger(invitedAt)
             && invitedAt <= version && invitedAt > (members.leftAt?.get(added[0]) ?? 0);
-        const isUnknown = signer && (isInvited || !invitedAt)
-            && !(signer.chain.devices.get(signer.device) ?? signer.chain.removed.get(signer.device));
-        const isValid = signer && members.members.includes(signer.chain.user) && (isUnknown || await (isInvited
+        const isValid = signer && members.members.includes(signer.chain.user) && (await (isInvited
             ? isSigned(signer, invitation(group, invitedAt, added[0]), "Roost 1 invitation")
             : isSigned(signer, await membersHash(group, version, isOpen, after))));
         if (!isValid) {
             after = after.filter((name) => members.members.includes(name));
             isOpen = false;
-        } else if (isUnknown || (isInvited && invitedAt < members.since)) {
-            // It may be forged, or the person was removed before this device had a list. A member must confirm it.
+        } else if (isInvited && invitedAt < members.since) {
+            // The person may have been removed since, before this device had a list. A member must confirm the new one.
             const trusted = members.agreed ? members.members : members.trusted;
             members = { ...members, agreed: false, trusted, hashes: new Map() };
         }

@@ -120,18 +120,6 @@ test("a new sender key follows when a reader goes, after 1,000 messages and afte
     await refuses("session", async () => speak({ ...(await threeMembers()), senderKey: spent }, "too many"));
 });
 
-test("a signature of an unknown device needs the confirmation of an earlier member", async () => {
-    const world = await threeMembers();
-    const after = [...world.members.members, "dave"];
-    const signer = { ...(await signed(world.alice, 2, false, after)), device: 31n };
-    const { members, strangers } = await changeMembers(world.members, { version: 2, added: ["dave"], signer });
-    same([members.members, members.trusted, strangers], [after, world.members.members, []]);
-    await refuses("members", () => speak({ ...world, members }, "secret"));
-    const { body } = await speak({ ...world, members: { ...members, agreed: true } }, "welcome");
-    const known = { from: "alice", device: 1n, chain: world.chain, members, senderKey: world.senderKey.key };
-    holds((await openGroupMessage({ ...known, body })).members.agreed, "alice has confirmed it");
-});
-
 test("the server can add nobody, and only a member's signature can", async () => {
     const { server, alice, members } = await threeMembers();
     const mallory = await Client.register(server, "mallory", 31n);
@@ -141,7 +129,7 @@ test("the server can add nobody, and only a member's signature can", async () =>
         undefined,
         await signed(mallory, 2, false, after),
         { ...(await signed(alice, 2, false, after)), signature: (await signed(mallory, 2, false, after)).signature },
-        { ...(await signed(mallory, 2, false, after)), device: 32n },
+        { ...(await signed(alice, 2, false, after)), device: 31n },
         await signed(alice, 3, false, after),
         await signed(alice, 2, true, after),
         await signed(alice, 2, false, members.members),

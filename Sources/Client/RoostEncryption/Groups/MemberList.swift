@@ -19,9 +19,6 @@ public struct MemberList: Equatable, Sendable {
             self.signature = signature
         }
 
-        /// Whether its keys are gone, as after a new identity. Nothing then tells its signature from a forged one.
-        var isUnknown: Bool { !(chain.devices + chain.removed).contains { $0.id == device && $0.keys != nil } }
-
         func hasSigned(_ bytes: [UInt8], label: StaticString = "Roost 1 members") -> Bool {
             do throws(Refused) {
                 let key = try chain.writerKeys(of: device).signing
@@ -152,14 +149,11 @@ public struct MemberList: Equatable, Sendable {
         var isOpen = change.isLinkOpen ?? isLinkOpen
         var after = MemberList.sorted(members + change.added).filter { !change.removed.contains($0) }
         let letsIn = isOpen || !Set(after).isSubset(of: members)
-        if letsIn, !isLinkOpen, !mayBeSigned(change, isLinkOpen: isOpen, members: after) {
+        if letsIn, !isLinkOpen, !isSigned(change, isLinkOpen: isOpen, members: after) {
             after.removeAll { !members.contains($0) }
             isOpen = false
-        } else if letsIn, !isLinkOpen,
-            change.signer?.isUnknown == true || change.invitedAt ?? firstVersion < firstVersion
-        {
-            // The signature may be forged, or the person may have been removed before this device's time. Only a view
-            // from now on rules that out.
+        } else if letsIn, !isLinkOpen, change.invitedAt ?? firstVersion < firstVersion {
+            // The person may have been removed before this device's time. Only a view from now on rules that out.
             if isAgreed { trusted = members }
             (isAgreed, hashes) = (false, [])
         }
@@ -172,18 +166,17 @@ public struct MemberList: Equatable, Sendable {
         return change.added.filter { !after.contains($0) }
     }
 
-    /// Whether a member may have signed the list as it is after the change, or invited the person whom it adds.
-    private func mayBeSigned(_ change: Change, isLinkOpen: Bool, members after: [UserName]) -> Bool {
+    /// Whether a member has signed the list as it is after the change, or has invited the person whom it adds.
+    private func isSigned(_ change: Change, isLinkOpen: Bool, members after: [UserName]) -> Bool {
         guard let signer = change.signer, members.contains(signer.chain.user) else { return false }
         if let invitedAt = change.invitedAt {
             guard let user = change.added.first, change.added.count == 1, !isLinkOpen, invitedAt <= change.version,
                 departures.allows(user, invitedAt: invitedAt)
             else { return false }
-            return signer.isUnknown
-                || signer.hasSigned(invitation(of: user, version: invitedAt), label: "Roost 1 invitation")
+            return signer.hasSigned(invitation(of: user, version: invitedAt), label: "Roost 1 invitation")
         }
-        return signer.isUnknown
-            || signer.hasSigned(MemberList.hash(group, version: change.version, isLinkOpen: isLinkOpen, members: after))
+        return signer.hasSigned(
+            MemberList.hash(group, version: change.version, isLinkOpen: isLinkOpen, members: after))
     }
 
     /// Signs the list as it is after a change that adds people or opens the link.

@@ -54,21 +54,32 @@ import Testing
     }
 
     @Test(arguments: [true, false])
-    func `a signature of an unknown device gives nothing away until a member agrees`(isInvitation: Bool) throws {
-        try server.send(.text("before"), from: bob, to: group)
-        let body = try #require(bob.posts.last).body
+    func `a signature of an unknown device lets nobody in, and stops nobody`(isInvitation: Bool) throws {
         let version = server.members.version + 1
         let forged = GroupSignature(
             [UInt8](repeating: 1, count: 64), device: 777, version: version, isInvitation: isInvitation)
         try server.edit(addMallory, by: alice, forged)
-        try server.pass(to: mallory) { $0.agree(toMembersOf: server.address, now: $1, random: &$2) }
-        try server.deliver(body, from: bob, to: group, on: mallory)
-        try server.send(.text("trust me"), from: mallory, to: group)
         try tellSecret(by: bob)
-        #expect(bob.wasTold(.membersUnconfirmed(group)) && mallory.shown.isEmpty)
-        try server.pass(to: alice) { $0.agree(toMembersOf: server.address, now: $1, random: &$2) }
-        try server.send(.text("welcome"), from: alice, to: group)
-        #expect(mallory.shown.contains(secret) && mallory.shown.contains(.text("before")))
+        #expect(bob.wasTold(.strangers(group, [mallory.user])))
+        #expect(alice.shown == [secret] && mallory.shown.isEmpty)
+    }
+
+    @Test func `an old invitation brings no repair until the list is agreed`() throws {
+        let invitation = try server.signature(of: alice, adding: mallory, isInvitation: true)
+        try server.edit(addMallory, by: alice, invitation)
+        try server.edit(.remove([Address(mallory.user)]), by: alice)
+        let carol = try server.logIn("carol")
+        try server.edit(.add([Address(carol.user)]), by: alice, server.signature(of: alice, adding: carol))
+        try server.send(secret, from: carol, to: group)
+        let body = try #require(carol.posts.last).body
+        try server.edit(addMallory, by: alice, invitation)
+        try server.pass(to: mallory) { $0.agree(toMembersOf: server.address, now: $1, random: &$2) }
+        try server.deliver(body, from: carol, to: group, on: mallory)
+        try server.wait(seconds: 35)
+        #expect(mallory.shown.isEmpty)
+        try server.pass(to: carol) { $0.agree(toMembersOf: server.address, now: $1, random: &$2) }
+        try server.wait(seconds: 5)
+        #expect(mallory.shown == [secret])
     }
 
     @Test func `the invitation of another person, and a link that nobody has signed, let nobody in`() throws {

@@ -127,7 +127,7 @@ import Testing
         let genuine = try signer(world.alice, of: change, to: members)
         let wrong = [
             nil, try signer(mallory, of: change, to: members), try signer(world.alice, of: other, to: members),
-            MemberList.Signer(chain: DeviceChain(user: mallory.user), device: 31, signature: genuine.signature),
+            MemberList.Signer(chain: genuine.chain, device: 31, signature: genuine.signature),
             MemberList.Signer(chain: genuine.chain, device: 1, signature: flipped(genuine.signature, at: 0)),
         ]
         for signer in wrong {
