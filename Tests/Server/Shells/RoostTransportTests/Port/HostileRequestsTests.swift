@@ -143,6 +143,20 @@ struct HostileRequestsTests {
         }
     }
 
+    @Test func `a request whose body ends during a restore is refused`() async throws {
+        try await TestServer.run(.patient) { server in
+            let client = try await server.connect()
+            // The first answer shows that the node has read both heads.
+            client.send(
+                "GET /v1/nothing HTTP/1.1\r\nHost: a\r\n\r\n"
+                    + "POST /v1/users HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{")
+            #expect(await client.waits { $0.text.hasPrefix("HTTP/1.1 ") })
+            server.health.set(["restoring"])
+            client.send("}")
+            #expect(await client.waits { $0.text.contains("being restored") }, "\(client.text)")
+        }
+    }
+
     @Test func `an idle kept-alive connection is closed`() throws {
         var configuration = ClientPortConfiguration.patient
         configuration.idleDeadline = .seconds(1)

@@ -175,6 +175,8 @@ final class SetHealth: HealthService {
 
     var obstacles: [String] { reasons.withLock { $0 } }
 
+    var isRestoring: Bool { obstacles.contains("restoring") }
+
     var faults: [String] { reasons.withLock { $0.filter { $0.contains("stuck") } } }
 }
 

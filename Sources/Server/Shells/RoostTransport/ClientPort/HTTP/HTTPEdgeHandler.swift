@@ -46,8 +46,10 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     var isIdle = false
     /// Requests that were passed on and have no complete response yet.
     private var requestsInFlight = 0
+    /// The head of the latest request, until its end arrives.
+    private var openHead: HTTPRequestHead?
     /// Whether the latest request's body is still arriving.
-    private var isReadingBody = false
+    private var isReadingBody: Bool { openHead != nil }
     private var bodyBytes = 0
     /// Counts the bytes of a request for media, which may be long; `nil` for other requests.
     private var transfer: MediaTransfer?
@@ -200,7 +202,9 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
             }
             context.fireChannelRead(wrapInboundOut(part))
         case (.serving, .end):
-            isReadingBody = false
+            // A restore may have begun while the body arrived.
+            if let head = openHead, awaitsRestore(head) { return refuse(.restoring, context) }
+            openHead = nil
             context.fireChannelRead(wrapInboundOut(part))
             requestOrAnswerEnded(context)
         case (.awaitingFirstHead, .body), (.awaitingFirstHead, .end), (.checkingHealth, _), (.upgrading, _):
@@ -279,7 +283,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         if transfer != nil { MediaTransfer.limitUnsentBytes(of: context.channel) }
         place?.use()
         requestsInFlight += 1
-        isReadingBody = true
+        openHead = head
         bodyBytes = 0
         self.transfer = transfer
         unsentBytes = .max
