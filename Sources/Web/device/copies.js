@@ -25,7 +25,8 @@ export function keepCopy(state, copy) {
 export async function admit(state, { id, turn, seed }, users, compare) {
     const fits = turn && seed && ["same", "older"].includes(await compare(seed.view));
     if (turn !== "again") return fits ? { seed } : {};
-    const readers = new Set(state.copies.get(id)?.readers);
+    const copy = state.copies.get(id);
+    const readers = new Set(copy?.readers.filter((user) => !copy.latecomers?.includes(user)));
     if (fits && users.every((user) => readers.has(user))) return { seed };
     state.drafts.delete(id);
     state.updates.push({ type: "refused", id, code: "READERS_CHANGED" });
@@ -50,7 +51,10 @@ export function changeReaders({ drafts, copies, nowMs }, change) {
     }
     for (const copy of copies.all) {
         const readers = change(copy);
-        if (readers.length !== copy.readers.length) copies.change(copy.id, { readers });
+        if (readers.length === copy.readers.length) continue;
+        // They may ask for it, but it was not written to them.
+        const latecomers = [...(copy.latecomers ?? []), ...readers.filter((user) => !copy.readers.includes(user))];
+        copies.change(copy.id, { readers, latecomers });
     }
 }
 

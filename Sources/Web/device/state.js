@@ -47,7 +47,7 @@ export const inParts = (items, size) =>
  * `storedAtMs` is the nodes' time of its latest `sent`. Release 0.7 kept neither that nor the seed.
  *
  * @typedef {{ id: number, to: string, message: string, readers: string[], json: Uint8Array, atMs: number,
- *     seed?: Seed, storedAtMs?: number }} Copy
+ *     seed?: Seed, storedAtMs?: number, latecomers?: string[] }} Copy
  */
 
 /**

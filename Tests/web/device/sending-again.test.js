@@ -30,7 +30,6 @@ scenario("sending again: a message keeps its id, and no later member or identity
     const next = await logIn(carol);
     await next.commands.newIdentity(password);
     await until("carol has keys", () => next.isReady);
-    await alice.skip(11_000);
     await alice.commands.addMembers(group, [carol.name]);
     await restore(alice);
     await tell(alice, group, "later", next);

@@ -8,6 +8,8 @@ struct SentCopy: Equatable, Sendable {
         let seed: PayloadSeed
         /// When it was last `sent`, by the nodes' clock if they have told it.
         var storedAt: WallTime
+        /// Readers who joined just after it. They may ask for it, but it was not written to them.
+        var latecomers: [Reader] = []
     }
 
     /// How long copies are kept.
@@ -88,7 +90,9 @@ struct SentCopies: Equatable, Sendable {
 
     mutating func add(_ readers: [Reader], where isConcerned: (SentCopy) -> Bool) {
         for index in all.indices where isConcerned(all[index]) {
-            all[index].readers += readers
+            let new: [Reader] = readers.filter { !all[index].readers.contains($0) }
+            all[index].readers += new
+            all[index].source?.latecomers += new
             changed.append(all[index].message)
         }
     }
@@ -133,6 +137,8 @@ struct SentCopies: Equatable, Sendable {
 
     /// A copy leaves only under its id, and only if all who would get it were meant to.
     func allow(_ draft: Draft, with seed: PayloadSeed?, for users: [UserName]) -> Bool {
-        draft.turn != .again || seed != nil && Set(users).isSubset(of: copy(for: draft)?.readers.map(\.user) ?? [])
+        guard draft.turn == .again else { return true }
+        guard seed != nil, let copy = copy(for: draft), let source = copy.source else { return false }
+        return Set(users).isSubset(of: Set(copy.readers).subtracting(source.latecomers).map(\.user))
     }
 }

@@ -94,6 +94,7 @@ extension SentCopy: StoredValue {
             sentAt: try reader.readWallTime())
         guard reader.left > 0 else { return }
         source = Source(draft: try reader.readUInt64(), seed: try reader.read(), storedAt: try reader.readWallTime())
+        if reader.left > 0 { source?.latecomers = try reader.readList() }
     }
 
     func write(to writer: inout ByteWriter) {
@@ -106,6 +107,7 @@ extension SentCopy: StoredValue {
         writer.writeFixed(source.draft)
         writer.write(source.seed)
         writer.writeNumber(source.storedAt)
+        if !source.latecomers.isEmpty { writer.writeList(source.latecomers) }
     }
 }
 

@@ -56,7 +56,6 @@ import Testing
 
     @Test func `a later member does not get it`() throws {
         let lost = try lose(to: server.address)
-        try server.wait(seconds: 11)
         let carol = try server.logIn("carol")
         try add(carol)
         try restore(lost)
