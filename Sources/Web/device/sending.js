@@ -134,7 +134,12 @@ export function sent(state, id, sentAtMs) {
  * @param {{ to: string, ids: number[], other: number }} stale
  */
 export function sealAgain(state, { to, ids, other }) {
-    for (const id of ids) state.drafts.change(id, { posted: undefined, version: other });
+    for (const id of ids) {
+        state.drafts.change(id, { posted: undefined, version: other });
+        if (state.drafts.get(id)?.turn !== "again") continue;
+        // It has its first tick, so the receipt of the next message under its number would raise that.
+        state.updates.push({ type: "progress", id, fields: { origin: undefined } });
+    }
     state.link.times.set(`stale ${to}`, state.nowMs);
     for (const user of new Set([state.user, isGroup(to) ? state.user : to])) fetchKeys(state, user);
 }

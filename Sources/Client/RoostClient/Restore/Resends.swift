@@ -113,6 +113,15 @@ struct Resends {
             """, [key.column, Int64(remote: number), History.groupOrigin, hash.data, history.user])
     }
 
+    /// The nodes have refused the new place, and its number goes to the next message.
+    func unplace(_ hash: MessageID) throws {
+        try history.run(
+            """
+            UPDATE message SET sentNumber = NULL, originNumber = iif(origin = ?, originNumber, NULL)
+            WHERE hash = ? AND author = ?
+            """, [History.groupOrigin, hash.data, history.user])
+    }
+
     /// A message has come a second time. Its author now watches the new place, so read marks must stop there.
     func receiveCopy(_ hash: MessageID, _ arrival: Arrival) throws {
         let sql: String = "SELECT id FROM message WHERE hash = ? AND +conversation = ? AND author = ?"

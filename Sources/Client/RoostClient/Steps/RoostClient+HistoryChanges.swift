@@ -12,6 +12,7 @@ extension RoostClient {
         case .sent(let draft, let hash, let time): try history.sent(draft, hash: hash, at: time)
         case .refused(let draft, _, let text): try history.refused(draft, reason: text)
         case .notSentAgain(let hash): try Restores(history).giveUp(hash)
+        case .unplaced(let hash): try Resends(history).unplace(hash)
         case .echo(let hash, let place):
             try history.echoed(hash, Arrival(place, reader: user))
             // A group's message is read when all members have seen it, including its author.

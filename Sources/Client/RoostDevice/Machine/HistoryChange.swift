@@ -13,6 +13,8 @@ public enum HistoryChange: Equatable, Sendable {
     case refused(DraftID, ErrorCode, text: String)
     /// A message that a restore may have lost cannot be sent again.
     case notSentAgain(MessageID)
+    /// A message that is sent again has not taken its new place, so receipts for that place do not count.
+    case unplaced(MessageID)
     /// A message of this device has come back, from a group or as a note to oneself. This can precede `sent`.
     case echo(MessageID, Incoming.Place)
     /// The ticks of a stream of this account, from this device or another. They only rise. They can precede `sent` and

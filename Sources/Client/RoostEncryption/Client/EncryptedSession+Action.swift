@@ -12,6 +12,8 @@ extension EncryptedSession {
         case completedLocally(DraftID, MessageID)
         /// A message cannot be sent again, because its readers have changed.
         case notSentAgain(MessageID)
+        /// A message that is sent again has not taken its number. Another one may get it.
+        case unplaced(MessageID)
         /// A draft will never be sent: its recipient does not exist, or this person is not in the group.
         case undeliverable(DraftID, to: Address)
         /// Show this message and keep it. Ignore it if the history has a message with this id.

@@ -236,6 +236,9 @@ extension EncryptedSession {
     public mutating func stale(_ ids: Set<DraftID>, other: UInt32) -> [Action] {
         var users: Set<UserName> = []
         for index in drafts.indices where ids.contains(drafts[index].id) {
+            if drafts[index].turn == .again, let posted = drafts[index].posted {
+                output.transaction.append(.unplaced(posted.message))
+            }
             drafts[index].posted = nil
             if drafts[index].to.isGroup { drafts[index].version = other }
             changes.insert(.draft(drafts[index].id))

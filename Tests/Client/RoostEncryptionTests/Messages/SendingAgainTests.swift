@@ -48,6 +48,16 @@ import Testing
         #expect(alice.session.keptMessages.count { $0.id == lost } == 1 && bob.session.failures.isEmpty)
     }
 
+    @Test func `it gives up a number that the nodes have refused`() throws {
+        let lost = try lose(to: Address(bob.user))
+        server.confirms = false
+        try restore(lost)
+        let post = try #require(alice.posts.last { $0.message == lost })
+        var session = alice.session
+        let actions = session.stale([post.id], other: 0)
+        #expect(actions.contains(.unplaced(lost)))
+    }
+
     @Test func `a deletion in the backlog stops it`() throws {
         let lost = try lose(to: Address(bob.user))
         try restore(lost) { try server.pass(to: alice) { session, _, _ in session.forget(lost) } }
