@@ -40,6 +40,14 @@ import Testing
                 + #""endingDevices":[{"device":"7","name":"tablet","lastSeenMs":"1","endsAtMs":"2"}]}}"#
         ),
         (
+            .welcome(
+                .init(
+                    user: name("alice"), device: 255, node: "n1", window: 64,
+                    lostTimes: [LostTime(backupAt: 1, restoredAt: 2, generation: 3)])),
+            #"{"welcome":{"user":"alice","device":"255","node":"n1","window":64,"bodyBytesMax":65536,"#
+                + #""unsentMessagesMax":256,"lostTimes":[{"backupAtMs":"1","restoredAtMs":"2","generation":3}]}}"#
+        ),
+        (
             .welcome(.init(user: name("alice"), device: 255, node: "n1", window: 64, nodes: ["a:1", "[::1]:2"])),
             #"{"welcome":{"user":"alice","device":"255","node":"n1","window":64,"bodyBytesMax":65536,"#
                 + #""unsentMessagesMax":256,"nodes":["a:1","[::1]:2"]}}"#
