@@ -127,11 +127,10 @@ def take_group_back(model, group, saved):
 
 
 def risk_messages(model, region, since):
-    """Devices that have a newer message keep it, and the others never get it. Only the region's people are told."""
+    """A newer message arrives only if its device sends it again. Otherwise that device must tell of the loss."""
     for message in model.messages:
         if message.time > since:
             message.at_risk += [reader for reader in message.due if region in (reader.home, message.chat.home)]
-            message.needs_notice |= message.author.home == region
 
 
 def lose_files(model, region, since):

@@ -78,7 +78,7 @@ def ticks(world):
                 yield Finding("no tick of a group's message is false", detail)
             if reader not in message.at_risk:
                 yield Finding(TOLD_RULE, detail)
-            elif message.needs_notice and "restored from a backup" not in sender.output().partition(message.text)[2]:
+            elif "restored from a backup" not in sender.output().partition(message.text)[2]:
                 yield Finding("a sender is told of the restore that lost a message", detail)
 
 

@@ -106,8 +106,6 @@ class Message:
     has_file: bool = False
     # Readers for whom a restore may have lost it.
     at_risk: list[Account] = field(default_factory=list)
-    # Whether its author must then hear of the restore.
-    needs_notice: bool = False
 
 
 def password(time):
