@@ -245,4 +245,5 @@ def test_an_unusable_file_is_named_and_ends_the_replay(site, ending, harm, users
     assert file.name in said and ("a new head" if ending == ".head" else "A new backup needs no") in said
     assert file.name in finish(site.roost, "restore", site.backups, code=2).stderr
     assert file.name in site.restore("--partial")["warnings"][0]
+    assert "incompleteBackup" in admin_request(site.node, "/admin/v1/losses")
     assert site.users() == users

@@ -75,7 +75,7 @@ def put_back_a_copy(site):
 
 
 def nightly(site):
-    site.ask("backup", *site.target, "--pace", 100, "--keep", 1)
+    return site.ask("backup", *site.target, "--pace", 100, "--keep", 1)
 
 
 def accept_and_back_up(site):
@@ -128,6 +128,14 @@ def test_an_older_copy_is_a_loss_that_keeps_the_earlier_backup(site):
     assert [loss["cause"] for loss in json.loads(site.ask("losses", "--json", code=None).stdout)["losses"]] == [
         "olderCopy"]
     expect_both_choices(site)
+
+
+def test_a_run_that_cannot_compare_says_so_and_deletes_nothing(site):
+    begin(site)
+    end_both(site)
+    max(site.backups.glob("*.piece")).write_bytes(b"damaged")
+    assert "cannot tell whether the cluster has lost changes" in nightly(site).stderr
+    assert len(list(site.backups.glob("*.index"))) == 2
 
 
 @pytest.mark.long

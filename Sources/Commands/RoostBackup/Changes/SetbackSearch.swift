@@ -51,6 +51,16 @@ public struct SetbackSearch: Sendable {
             position: try await saved.end())
     }
 
+    /// The last piece, if it follows this backup and is lost. It may have been the only sign of a setback.
+    func lostEnd(after index: BackupIndex?, keys: Keyring?) async throws -> UnusableFile? {
+        let saved = try await ChangeArchive(target, keys: keys)
+        let end: ChangePosition = try await saved.end()
+        guard end.piece > 0, let noted = index?.notes?.lastChange, end > noted,
+            case .failure(let file) = try await saved.read(ChangeName(series: end.series, piece: end.piece))
+        else { return nil }
+        return file.isLost ? file : nil
+    }
+
     /// A run that has left no notes may have saved a setback unseen. If none has notes, this is the oldest backup.
     private func lastWithNotes(of cluster: UniqueID, in archive: BackupArchive) async throws -> BackupIndex? {
         var last: BackupIndex?

@@ -72,6 +72,7 @@ public struct BackupRun: Sendable {
         let number: Int = (archive.numbers.first ?? 0) + 1
         // Before the accounts are read, because later changes can hide a setback. A new one can rewind the cluster.
         let setback: Setback? = try await search?.latest(before: number, in: archive)
+        let lostEnd: UnusableFile? = try await search?.lostEnd(after: catalog.newest, keys: keys)
         let present: ClusterFacts = setback?.after == number ? try await cluster.facts() : facts
         var new = BackupIndex(number: number, time: now, facts: present, keep: retention.last, key: keys?.active)
         new.notes = BackupNotes(
@@ -84,8 +85,14 @@ public struct BackupRun: Sendable {
         var pruning = PruneRun(target, asking: cluster, observer: observer)
         (pruning.change, pruning.changes) = (change, changes)
         var pruned: PruneRun.Outcome?
-        await observer.tidy {
-            pruned = try await pruning.prune(BackupArchive(target, keys: keys), &catalog, readsNewest: false)
+        if let lostEnd {
+            observer.warn(
+                "\(lostEnd) So this run cannot tell whether the cluster has lost changes, and deletes no backup. "
+                    + "If a node runs on an older copy, repeat your last deletions and suspensions.")
+        } else {
+            await observer.tidy {
+                pruned = try await pruning.prune(BackupArchive(target, keys: keys), &catalog, readsNewest: false)
+            }
         }
         await mend(catalog.halved.filter { pruned?.staying[$0] != nil }, in: archive)
         return Outcome(

@@ -103,6 +103,7 @@ public struct RestoreRun: Sendable {
         let salvage = try await Salvage(index, damaged: check.damaged, in: lenient.archive, files: type(of: files))
         var gaps: BackupGaps = salvage.gaps
         for known in [index.notes?.lacks, index.notes?.lost] { gaps.add(known ?? BackupGaps()) }
+        if replay?.fault != nil { gaps.hasUnknown = true }
         gaps.files.subtract(
             try await lenient.wholeFiles(among: gaps.files.subtracting(salvage.gaps.files), in: salvage.index))
         return try await lenient.write(salvage, damaged: check.damaged, lacking: gaps, facts: facts)
