@@ -41,7 +41,8 @@ public struct SetbackSearch: Sendable {
             open > max(covered, head.round.lossAt) || accepted > max(covered, head.readAt, last.time)
         let hasRewound: Bool = hasNewLoss && facts.generation > last.facts.generation
         guard isRecorded || hasRewound || !undone.isEmpty else { return known }
-        if !isRecorded, !undone.isEmpty {
+        // Pieces from before a known loss prove no new one.
+        if !isRecorded, try await !self.undone(by: files, since: head.round.lossAt, in: saved, facts).isEmpty {
             try await cluster.recordOlderCopy()
             (open, accepted) = try await cluster.lossesFoundAt()
         }
@@ -87,14 +88,14 @@ public struct SetbackSearch: Sendable {
     }
 
     private func undone(
-        by files: [ChangeName], in saved: ChangeArchive, _ facts: ClusterFacts
+        by files: [ChangeName], since lossAt: WallTime = 0, in saved: ChangeArchive, _ facts: ClusterFacts
     ) async throws -> Set<String> {
         guard let slots = SlotCount(facts.slots) else { throw BackupError.invalidAnswer(name: "the slots") }
         var (changes, names): (RegisterChanges, Set<String>) = (RegisterChanges(), [])
         for file in files where names.count < Self.accountsMax {
-            guard case .success(let piece) = try await saved.read(file), piece.round.cluster == facts.cluster else {
-                continue
-            }
+            guard case .success(let piece) = try await saved.read(file), piece.round.cluster == facts.cluster,
+                piece.round.lossAt >= lossAt
+            else { continue }
             try changes.add(encoded: piece.round.changes)
             names.formUnion(Set(changes.names).subtracting(names).sorted().prefix(Self.accountsMax - names.count))
         }

@@ -10,7 +10,7 @@ public struct BackupRun: Sendable {
         public let isDamaged: Bool
         /// How much of its older packs was read again.
         public let recheckedBytes: Int
-        /// `nil` if the deletion has failed.
+        /// `nil` if the deletion has failed or was left out.
         public let pruned: PruneRun.Outcome?
     }
 
@@ -72,7 +72,8 @@ public struct BackupRun: Sendable {
         let number: Int = (archive.numbers.first ?? 0) + 1
         // Before the accounts are read, because later changes can hide a setback. A new one can rewind the cluster.
         let setback: Setback? = try await search?.latest(before: number, in: archive)
-        let lostEnd: UnusableFile? = try await search?.lostEnd(after: catalog.newest, keys: keys)
+        let own: BackupIndex? = catalog.newest?.facts.cluster == facts.cluster ? catalog.newest : nil
+        let lostEnd: UnusableFile? = try await search?.lostEnd(after: own, keys: keys)
         let present: ClusterFacts = setback?.after == number ? try await cluster.facts() : facts
         var new = BackupIndex(number: number, time: now, facts: present, keep: retention.last, key: keys?.active)
         new.notes = BackupNotes(

@@ -120,7 +120,7 @@ struct RestoreCommand: AsyncParsableCommand {
         let rebuilt = Set<String>(report.filesWithoutRecord ?? [])
         lines += gaps.accounts.sorted().map { "  the account \($0)" }
         lines += gaps.files.sorted().map { "  \(rebuilt.contains($0) ? "only the record of " : "")the file \($0)" }
-        if gaps.hasUnknown { lines.append("  accounts or files whose names are lost too") }
+        if gaps.hasUnknown { lines.append("  changes, accounts or files whose names are lost too") }
         return lines.joined(separator: "\n")
     }
 

@@ -15,7 +15,7 @@ struct OlderCopyResource: AdminFeature {
         router.answer(post: "/admin/v1/losses/older-copy") { (_: [String: String]) in ["id": try await record()] }
     }
 
-    /// The rewind comes first, because nobody repeats the request once the loss is recorded.
+    /// The rewind comes first, because no later run asks again once the loss is recorded.
     private func record() async throws -> String {
         let ring: EpochRecord? = await exchange.control.record()
         switch try await exchange.control.change(.rewind(Rewind(at: WallClock.now), from: ring?.restoration)) {
