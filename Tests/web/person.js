@@ -32,6 +32,8 @@ export class Person {
     forgeFrame = () => {};
     /** @type {(path: string, answer: any) => void} */
     forgeAnswer = () => {};
+    /** @type {() => unknown} Runs before each `welcome`. */
+    prepare = () => true;
     device = /** @type {Device} */ (/** @type {unknown} */ (null));
     connection = /** @type {Connection} */ (/** @type {unknown} */ (null));
     commands = /** @type {Commands} */ (/** @type {unknown} */ (null));
@@ -82,7 +84,7 @@ export class Person {
         this.connection = new Connection({
             device: this.device, api: this.api, node: this.url.replace(/^http/, "ws"),
             socket: /** @type {any} */ (Socket), now: () => Date.now() + this.clockMs,
-            save: (records, updates) => this.#save(records, updates),
+            save: (records, updates) => this.#save(records, updates), prepare: this.prepare,
             tell: (action) => {
                 if (action.type === "stop") this.errors.push({ code: `STOPPED ${action.code}`, text: action.text });
                 if (action.type === "reconnect") setTimeout(() => this.connection.hurry(), 200);

@@ -27,7 +27,11 @@ export async function admit(state, { id, turn, seed }, users, compare) {
     if (turn !== "again") return fits ? { seed } : {};
     const copy = state.copies.get(id);
     const readers = new Set(copy?.readers.filter((user) => !copy.latecomers?.includes(user)));
-    if (fits && users.every((user) => readers.has(user))) return { seed };
+    return fits && users.every((user) => readers.has(user)) ? { seed } : refuseCopy(state, id);
+}
+
+/** @param {State} state @param {number} id */
+export function refuseCopy(state, id) {
     state.drafts.delete(id);
     state.updates.push({ type: "refused", id, code: "READERS_CHANGED" });
     return undefined;
@@ -46,15 +50,18 @@ export const addReaders = (state, group, added) => changeReaders(state, ({ to, r
 
 /** @param {State} state @param {(sent: { to: string, readers: string[], atMs: number }) => string[]} change */
 export function changeReaders({ drafts, copies, nowMs }, change) {
-    for (const { id, to, posted } of drafts.all) {
-        if (posted) drafts.change(id, { posted: { ...posted, readers: change({ ...posted, to, atMs: nowMs }) } });
-    }
-    for (const copy of copies.all) {
+    /** @param {Parameters<typeof change>[0] & { latecomers?: string[] }} copy */
+    const changed = (copy) => {
         const readers = change(copy);
-        if (readers.length === copy.readers.length) continue;
         // They may ask for it, but it was not written to them.
         const latecomers = [...(copy.latecomers ?? []), ...readers.filter((user) => !copy.readers.includes(user))];
-        copies.change(copy.id, { readers, latecomers });
+        return { readers, latecomers };
+    };
+    for (const { id, to, posted } of drafts.all) {
+        if (posted) drafts.change(id, { posted: { ...posted, ...changed({ ...posted, to, atMs: nowMs }) } });
+    }
+    for (const copy of copies.all) {
+        if (change(copy).length !== copy.readers.length) copies.change(copy.id, changed(copy));
     }
 }
 

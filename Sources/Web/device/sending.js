@@ -4,7 +4,7 @@ import { isControl, lifetimeOf, readContent } from "../encryption/content.js";
 import { isRenewalDue } from "../encryption/sessions.js";
 import { compareChains } from "../encryption/views.js";
 import { ticks } from "../history/ticks.js";
-import { admit, keepCopy } from "./copies.js";
+import { admit, keepCopy, refuseCopy } from "./copies.js";
 import { write } from "./drafts.js";
 import { fetchKeys, isFresh, needKeys } from "./fetching.js";
 import { isUnchecked } from "./going-back.js";
@@ -66,6 +66,8 @@ export async function sealDrafts(state, isPaused, post) {
         }
         // Keys overtake the messages that wait for them.
         const queue = `${draft.to} ${!draft.only}`;
+        // The deletions of the backlog reach the copies one step after it.
+        if (draft.turn === "again" && state.link.drainedAtMs === state.nowMs) waiting.add(queue);
         if (waiting.has(queue)) continue;
         const sealed = await (isGroup(draft.to) ? sealForGroup : sealForPerson)(state, draft);
         if (!sealed) {
@@ -91,6 +93,8 @@ export async function sealDrafts(state, isPaused, post) {
 async function sealForPerson(state, draft) {
     const { id, to } = draft;
     const { link, user } = state;
+    // The person's agreement to another identity would not let a copy go.
+    if (draft.turn === "again" && state.people.get(to)?.newIdentity) return refuseCopy(state, id);
     // The first backlog after a restore may tell of a lost identity.
     if (state.isBlocked(to) || isUnchecked(state, user)) return undefined;
     // The backlog may delete a message. And its old view would tell readers that the chain's lost end will not come.

@@ -39,7 +39,7 @@ export const inParts = (items, size) =>
  * @property {Seed} [seed] Of its latest payload.
  * @property {"unconfirmed" | "again"} [turn] Readers may have it from before a restore, so it keeps its id. It was
  *     posted and no `sent` came, or it was `sent` and comes from its copy.
- * @property {{ message: string, readers: string[] }} [posted] The encrypted message that the nodes may have.
+ * @property {{ message: string, readers: string[], latecomers?: string[] }} [posted] What the nodes may have.
  */
 
 /**

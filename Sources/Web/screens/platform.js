@@ -16,5 +16,3 @@ export const isIosBrowser = isIos && !isInstalled;
 export const isIosHomeScreen = isIos && isInstalled;
 
 export const howToInstall = t("Tap Share, then Add to Home Screen.");
-export const howToMove = t("Roost on the home screen begins empty. Log in there, then add it here in Settings, "
-    + "Devices, with “Bring my chats along”.");

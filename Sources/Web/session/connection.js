@@ -25,6 +25,8 @@ export class Connection {
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #retry;
     #options;
+    /** @type {WebSocket | null} Its frames are left out. */
+    #refused = null;
 
     /**
      * @param {object} options
@@ -35,6 +37,7 @@ export class Connection {
      * @param {string} options.node Such as `wss://chat.example.org`.
      * @param {(action: Action) => void} options.tell Gets every action that concerns the person.
      * @param {(welcome: any) => unknown} [options.prepare] Runs in the step of a `welcome`, before the device gets it.
+     *     If it returns `false`, the device gets nothing, and connects again.
      * @param {typeof WebSocket} [options.socket]
      * @param {() => number} [options.now]
      */
@@ -143,8 +146,14 @@ export class Connection {
             console.warn("A frame from the node is not readable.", error);
             return;
         }
-        if (frame.welcome) this.do(() => this.#options.prepare?.(frame.welcome));
-        this.tell((session, nowMs) => session.received(frame, nowMs));
+        const socket = this.#socket;
+        if (frame.welcome) {
+            this.do(async () => {
+                if (await this.#options.prepare?.(frame.welcome) === false) this.#refused = socket;
+            });
+        }
+        this.tell((session, nowMs) =>
+            (this.#refused === socket ? [{ type: "abort" }] : session.received(frame, nowMs)));
     }
 
     async #run() {

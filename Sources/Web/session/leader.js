@@ -55,9 +55,13 @@ export async function lead({ account, database, api, node, share, term, socket, 
             // Nodes of release 0.7 name only the own home.
             for (const time of welcome.lostTimes ?? [welcome]) {
                 if (ends.includes(time.restoredAtMs ?? 0)) continue;
-                const { followRestore } = restores ?? (await import("./restores.js"));
-                await followRestore(device, database, time, time.restoredAtMs === welcome.restoredAtMs);
+                // A browser may remember that an address has failed.
+                restores ??= await import("./restores.js").catch(() => import(`./restores.js#${Date.now()}`))
+                    .catch(fail);
+                if (!restores) return false;
+                await restores.followRestore(device, database, time, time.restoredAtMs === welcome.restoredAtMs);
             }
+            return true;
         },
         tell(action) {
             if (action.type === "drained") failed.splice(0).forEach(transfer);

@@ -15,7 +15,7 @@ import { ticks } from "../history/ticks.js";
 
 /**
  * @typedef {object} Past
- * @property {Map<string, Mark & { isText: boolean }>} own The messages of this account, by their ids.
+ * @property {Map<string, Mark & { mayMark: boolean, wasDoubted?: boolean }>} own This account's messages, by id.
  * @property {Map<string, number>} lifetimes By conversation.
  * @property {(atMs: number) => boolean} isDoubted
  */
@@ -56,9 +56,10 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
  */
 async function readPast(database, user, isDoubted) {
     const own = new Map();
-    for await (const { author, chat, message, id, atMs, tick, loss, endsAtMs, type, call } of database.everyEntry()) {
-        const isText = type === "text" && !call && chat !== user;
-        if (author === user && message) own.set(message, { id, atMs, tick, loss, endsAtMs, isText });
+    for await (const entry of database.everyEntry()) {
+        const { author, chat, message, id, atMs, tick, loss, endsAtMs, isDoubted: wasDoubted } = entry;
+        const mayMark = (entry.type === "text" || entry.event?.event === "erased") && !entry.call && chat !== user;
+        if (author === user && message) own.set(message, { id, atMs, tick, loss, endsAtMs, mayMark, wasDoubted });
     }
     return { own, isDoubted, lifetimes: new Map((await database.chats()).map((chat) => [chat.name, chat.lifetimeS])) };
 }
@@ -142,10 +143,11 @@ function sendAgain({ state, session }, copies) {
  */
 function mark({ updates }, { own, isDoubted }, repeated) {
     let hasMarked = false;
-    for (const { id, atMs, tick, loss, isText } of own.values()) {
+    for (const { id, atMs, tick, loss, mayMark, wasDoubted } of own.values()) {
         if (id === undefined) continue;
-        if (repeated.has(id)) updates.push({ type: "progress", id, fields: { isDoubted: isDoubted(atMs) } });
-        else if (isText && tick === ticks.sent && !loss && isDoubted(atMs)) {
+        if (repeated.has(id)) {
+            updates.push({ type: "progress", id, fields: { isDoubted: wasDoubted || isDoubted(atMs) } });
+        } else if (mayMark && tick === ticks.sent && !loss && isDoubted(atMs)) {
             updates.push({ type: "progress", id, fields: { loss: { reason: "restored", readers: [] } } });
             hasMarked = true;
         }

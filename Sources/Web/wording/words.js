@@ -1,6 +1,6 @@
 import { Refusal } from "../api/api.js";
 import { safeName } from "../files/file-name.js";
-import { isEnglish, isolate, locale, t, tCount } from "../languages/text.js";
+import { isEnglish, isolate, locale, t } from "../languages/text.js";
 import { broadReasons, reasons } from "./reasons.js";
 
 // Times, lengths and reasons in the words of the page.
@@ -60,9 +60,6 @@ export function lastSeen(ms, nowMs) {
     if (days === 1) return t("last seen yesterday at {time}", { time: clock(ms) });
     return t("last seen on {date}", { date: date(ms) });
 }
-
-/** @param {number} count */
-export const newMessages = (count) => tCount(count, "{count} new message", "{count} new messages");
 
 /** @param {import("../history/body.js").NamedFile} file */
 export const fileName = ({ name, mediaType = "", durationMs }) =>

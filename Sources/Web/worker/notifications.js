@@ -1,12 +1,15 @@
 import { callLine } from "../calls/lines.js";
 import { isCall, isRinging } from "../history/calls.js";
 import { preferences } from "../history/local-store.js";
-import { t } from "../languages/text.js";
+import { t, tCount } from "../languages/text.js";
 import { Names } from "../wording/names.js";
 import { pathTo } from "../wording/route.js";
-import { fileName, newMessages } from "../wording/words.js";
+import { fileName } from "../wording/words.js";
 
 /** @typedef {import("../history/entry.js").Entry} Entry */
+
+/** @param {number} count */
+const newMessages = (count) => tCount(count, "{count} new message", "{count} new messages");
 
 /**
  * @typedef {object} Unread

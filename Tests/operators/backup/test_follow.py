@@ -11,7 +11,7 @@ from harness.http_client import request
 from harness.memory_s3 import MemoryS3
 from harness.operating import admin_request, finish
 from harness.waiting import wait_for
-from operators.restored.letters import Letters
+from operators.restored.letters import Letters, LostLetters
 from released.samples.terminal import Terminal
 
 from .followed_site import PASSWORD, Site
@@ -39,10 +39,11 @@ def test_what_was_ended_stays_ended_when_all_disks_are_lost(own_network, site):
         for name in tokens:
             sender.write({"send": {"to": name, "stream": "1", "n": "1", "body": "cGF5c2xpcA=="}})
             sender.read_until(b'"sent"')
-    letters = Letters(site)
+    letters, lost = Letters(site), LostLetters(site)
     old_code = site.new_code("--register")
     site.follow()
     letters.write()
+    lost.write()
     assert "changes.lock" in site.ask("backup", *site.target, "--follow", code=75).stderr
 
     for words in ["disable", "disabled"], ["delete", "deleted", "--yes"], ["delete", "released", "--yes"]:
@@ -69,7 +70,7 @@ def test_what_was_ended_stays_ended_when_all_disks_are_lost(own_network, site):
     site.stop_following()
     assert not any(b"disabled" in file.read_bytes() for file in site.backups.iterdir())
 
-    assert site.restore("--closed")["groups"] == 1
+    assert site.restore("--closed")["groups"] == 2
     assert site.status(successor) == 503
     letters.write_without_nodes()
     assert "disabled" in site.ask("audit").stdout
@@ -88,6 +89,7 @@ def test_what_was_ended_stays_ended_when_all_disks_are_lost(own_network, site):
     alice.write(hens, "We are back.")
     bobby.has(hens, "We are back.")
     letters.expect_each_once()
+    lost.expect_marks()
     alice.leave()
     site.recovery("save")
     site.recovery("use", device="next", input=new_code + "\n")

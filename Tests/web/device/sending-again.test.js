@@ -1,14 +1,20 @@
 // A device hears that the server may have lost its messages.
 
+import { addReaders } from "../../../Sources/Web/device/copies.js";
+import { forget } from "../../../Sources/Web/device/repair.js";
+import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { followRestore } from "../../../Sources/Web/session/restores.js";
 import { password } from "../person.js";
 import { same } from "../suite.js";
 import { logIn, rest, scenario, signUp, tell, until } from "./world.js";
 
-/** @param {import("../person.js").Person} person It is killed as soon as it has heard of the restore. */
-async function restore(person) {
+/**
+ * @param {import("../person.js").Person} person It is killed as soon as it has heard of the restore.
+ * @param {any[]} entries Its history.
+ */
+async function restore(person, entries = []) {
     await rest(person);
-    const history = { async *everyEntry() {}, chats: async () => [] };
+    const history = { async *everyEntry() { yield* entries; }, chats: async () => [] };
     await person.connection.ask(async (device) => {
         device.state.link.isOnline = false;
         await followRestore(device, history, { backupAtMs: 1, restoredAtMs: 2 }, false);
@@ -37,3 +43,67 @@ scenario("sending again: a message keeps its id, and no later member or identity
     same(next.texts, ["later", "last"]);
     same(alice.updates.filter(({ code }) => code === "READERS_CHANGED").length, 2);
 }, { hasFaults: true });
+
+scenario("sending again: not to a member who joined before the message was confirmed", async () => {
+    const [alice, bob, carol] = await signUp("alice", "bob", "carol");
+    const { group } = await alice.commands.createGroup("hens", [bob.name]);
+    alice.forgeFrame = ({ sent }) => {
+        if (sent) alice.connection.do(({ state }) => addReaders(state, group, [carol.name]));
+    };
+    await tell(alice, group, "early", bob);
+    await rest(alice);
+    alice.forgeFrame = () => {};
+    await alice.commands.addMembers(group, [carol.name]);
+    await restore(alice);
+    await restore(alice);
+    await tell(alice, group, "later", carol);
+    same(carol.texts, ["later"]);
+}, { hasFaults: true });
+
+scenario("sending again: a copy does not wait for the agreement to another identity", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await tell(alice, bob.name, "early", bob);
+    await alice.commands.safetyNumber(bob.name);
+    await alice.commands.verify(bob.name);
+    await bob.close();
+    await (await logIn(bob)).commands.newIdentity(password);
+    await restore(alice);
+    await until("it is given up", () => alice.updates.some(({ code }) => code === "READERS_CHANGED"));
+});
+
+scenario("sending again: a deletion in the step that ends the backlog stops a copy", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await tell(alice, bob.name, "early", bob);
+    await rest(alice);
+    const gone = [`${alice.name} ${alice.lastMessage}`];
+    await alice.connection.ask(async (device) => {
+        const history = { async *everyEntry() {}, chats: async () => [] };
+        await followRestore(device, history, { backupAtMs: 1, restoredAtMs: 2 }, false);
+        device.state.link.drainedAtMs = device.state.nowMs;
+        alice.connection.do(({ state }) => forget(state, gone));
+    });
+    await tell(alice, bob.name, "later", bob);
+    same(bob.texts, ["early", "later"]);
+});
+
+scenario("sending again: a lost erasure is marked, and a doubt outlasts the next restore", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await tell(alice, bob.name, "early", bob);
+    await rest(alice);
+    const [{ id, message }] = alice.device.state.copies.all;
+    const own = { author: alice.name, chat: bob.name, tick: ticks.sent };
+    await restore(alice, [
+        { ...own, id, message, type: "text", atMs: 0, isDoubted: true },
+        { ...own, id: 1000, message: "erasure", type: "event", event: { event: "erased" }, atMs: 1 },
+    ]);
+    same(alice.updates.filter(({ fields }) => fields?.isDoubted || fields?.loss).map((one) => one.id), [id, 1000]);
+});
+
+scenario("sending again: a welcome that cannot be prepared leads to the next connection", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await alice.close();
+    const answers = [false, true];
+    alice.prepare = () => answers.shift();
+    await tell(bob, alice.name, "hello", await alice.start());
+    same(answers, []);
+});

@@ -85,10 +85,12 @@ struct Resends {
     @discardableResult
     func mark(_ hash: MessageID, within time: ClosedRange<Int64>) throws -> Bool {
         let sql: String = """
-            SELECT id FROM message WHERE hash = ? AND +status = ? AND time BETWEEN ? AND ? AND text IS NOT NULL
-            AND conversation <> author
+            SELECT id FROM message WHERE hash = ? AND +status = ? AND time BETWEEN ? AND ?
+            AND (text IS NOT NULL OR body = ?) AND conversation <> author
             """
-        guard let id = try history.numbers(sql, [hash.data, Resends.sent, time.lowerBound, time.upperBound]).first
+        let erased: Data = try History.json(Message.Body.erased)
+        guard
+            let id = try history.numbers(sql, [hash.data, Resends.sent, time.lowerBound, time.upperBound, erased]).first
         else {
             return false
         }

@@ -41,7 +41,7 @@ public struct DeviceMachine: Sendable {
     private(set) var instant = Instant.zero
     /// The wall clock at the zero of the monotonic one. It never falls, or a corrected clock would stop all timers.
     private var wallAtZero: WallTime = 0
-    private var wokenAt = Instant.zero
+    private var wakeAt: Instant = Instant.zero + DeviceMachine.wakePause
 
     private static let wakePause = TimeSpan.seconds(1)
     /// While this many messages wait for keys, nothing is acknowledged, so the nodes keep the rest of the backlog. With
@@ -83,7 +83,7 @@ public struct DeviceMachine: Sendable {
 
     /// When to call ``wake(now:)``.
     public var nextDeadline: Instant {
-        isOnline ? min(session.nextDeadline, wokenAt + DeviceMachine.wakePause) : .distantFuture
+        isOnline ? min(session.nextDeadline, wakeAt) : .distantFuture
     }
 
     /// Returns what the events since the last call have led to.
@@ -105,6 +105,8 @@ public struct DeviceMachine: Sendable {
         if isDrainedDue, opening == 0 {
             isDrainedDue = false
             step.effects.append(.drained)
+            // Copies leave at the next wake, and a script does not wait long for them.
+            if encryption.repeatCount > 0 { wakeAt = instant }
         }
         step.records = changes.sorted().map {
             DeviceStep.Record(key: [RecordKind.encryption.rawValue] + $0.bytes, value: encryption.bytes(of: $0))
@@ -152,7 +154,7 @@ public struct DeviceMachine: Sendable {
     /// ``nextDeadline`` has passed.
     public mutating func wake(now: Time) {
         advance(to: now)
-        wokenAt = instant
+        wakeAt = instant + DeviceMachine.wakePause
         positionsAsked = positionsAsked.filter { $0.value != .failed }
         withSession { $0.wake(now: $1, into: &$2) }
         perform(encryption.wake(now: wall, random: &random))

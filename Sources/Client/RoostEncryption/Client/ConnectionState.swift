@@ -68,10 +68,12 @@ struct ConnectionState: Equatable, Sendable {
     /// When to ask for the account's groups.
     var groupsAt: WallTime = 0
     var groups = GroupLookups()
+    /// Whether the backlog was opened in an earlier step, so that the history has applied its deletions.
+    var isSettled: Bool = false
 
     var hasDrained: Bool { drainedAt != nil }
     /// The backlog may delete a message. And its old view would tell readers that the chain's lost end will not come.
-    var maySendAgain: Bool { hasDrained && !isUploadingChain }
+    var maySendAgain: Bool { isSettled && !isUploadingChain }
 }
 
 struct FetchedPrekeys: Equatable, Sendable {

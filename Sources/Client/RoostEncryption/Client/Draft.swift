@@ -7,6 +7,8 @@ struct Draft: Equatable, Sendable {
         let message: MessageID
         /// The devices that were in the chains, with or without a key slot.
         var readers: [Reader]
+        /// Those of them who have joined since.
+        var latecomers: [Reader] = []
     }
 
     /// Whether readers may have the message from before a restore. It then keeps its id.
@@ -49,10 +51,24 @@ struct Draft: Equatable, Sendable {
         seed.flatMap { turn != .first && fits($0.view) ? $0 : nil }
     }
 
+    /// New members may ask for a message that is on its way for the first time.
+    mutating func add(_ readers: [Reader]) {
+        guard turn != .again, let known = posted?.readers else { return }
+        let new: [Reader] = readers.filter { !known.contains($0) }
+        posted?.readers += new
+        posted?.latecomers += new
+    }
+
     /// Its body has left the stream, so it is encrypted again.
     mutating func takeBack() {
         if posted != nil, seed != nil, turn == .first { turn = .unconfirmed }
         posted = nil
+    }
+
+    enum Readiness {
+        case ready
+        case waits
+        case lacksKeys([UserName])
     }
 }
 

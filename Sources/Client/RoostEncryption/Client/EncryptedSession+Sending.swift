@@ -80,12 +80,6 @@ extension EncryptedSession {
 
     // MARK: Encrypting
 
-    enum Readiness {
-        case ready
-        case waits
-        case lacksKeys([UserName])
-    }
-
     /// Encrypts the drafts whose keys are there, in order for each recipient.
     mutating func pump(now: WallTime, random: inout some Randomness) {
         handleGroupItems(now: now)
@@ -96,6 +90,8 @@ extension EncryptedSession {
             switch readiness(of: draft, to: other, now: now) {
             case .ready where link.paused.contains(draft.to): held.insert(draft.to)
             case .ready: if !post(draft, to: other, now: now, random: &random) { held.insert(draft.to) }
+            // The person's agreement to another identity would not let a copy go.
+            case .waits where draft.turn == .again && people[other]?.hasNewIdentity == true: refuse(draft)
             case .waits: held.insert(draft.to)
             case .lacksKeys(let users):
                 held.insert(draft.to)
@@ -105,7 +101,7 @@ extension EncryptedSession {
         pumpGroups(now: now, random: &random)
     }
 
-    private func readiness(of draft: Draft, to other: UserName, now: WallTime) -> Readiness {
+    private func readiness(of draft: Draft, to other: UserName, now: WallTime) -> Draft.Readiness {
         let users = other == user ? [user] : [other, user]
         guard people[other]?.isBlocked != true, link.fetching.isDisjoint(with: users) else { return .waits }
         // The first backlog after a restore may tell of a lost identity.

@@ -148,6 +148,7 @@ public struct EncryptedSession: Equatable, Sendable {
     /// Does what is due. Call it about once a second.
     public mutating func wake(now: WallTime, random: inout some Randomness) -> [Action] {
         guard link.isOnline else { return [] }
+        if !link.isSettled { link.isSettled = link.hasDrained && (link.fetching.isEmpty || openingCount == 0) }
         for (user, at) in link.refetchAt.sorted(by: { $0.key < $1.key }) where now >= at {
             link.refetchAt[user] = nil
             fetchKeys(of: user)

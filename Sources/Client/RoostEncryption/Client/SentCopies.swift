@@ -65,7 +65,9 @@ struct SentCopies: Equatable, Sendable {
         all.append(
             SentCopy(
                 message: posted.message, to: draft.to, readers: posted.readers, content: draft.content, sentAt: now,
-                source: draft.seed.map { SentCopy.Source(draft: draft.id, seed: $0, storedAt: storedAt) }))
+                source: draft.seed.map {
+                    SentCopy.Source(draft: draft.id, seed: $0, storedAt: storedAt, latecomers: posted.latecomers)
+                }))
     }
 
     /// Returns the id of the message's draft.

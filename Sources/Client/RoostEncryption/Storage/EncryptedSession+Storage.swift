@@ -62,6 +62,7 @@ extension Draft: StoredValue {
         guard reader.left > 0 else { return }
         seed = try reader.read(PayloadSeed.self)
         turn = try ByteReader.require(Turn(rawValue: try reader.readByte()), "turn")
+        if reader.left > 0 { posted?.latecomers = try reader.readList() }
     }
 
     func write(to writer: inout ByteWriter) {
@@ -83,6 +84,7 @@ extension Draft: StoredValue {
         guard let seed else { return }
         writer.write(seed)
         writer.write(turn.rawValue)
+        if let latecomers = posted?.latecomers, !latecomers.isEmpty { writer.writeList(latecomers) }
     }
 }
 

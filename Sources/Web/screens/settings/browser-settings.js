@@ -5,7 +5,7 @@ import { forgetFiles } from "../../files/file-cache.js";
 import { preferences } from "../../history/local-store.js";
 import { t } from "../../languages/text.js";
 import { size } from "../../wording/words.js";
-import { howToInstall, howToMove, isIosBrowser } from "../platform.js";
+import { howToInstall, isIosBrowser } from "../platform.js";
 
 // The pages of settings that concern only this browser.
 
@@ -15,6 +15,8 @@ const contents = [
     { value: "nothing", text: t("Neither") },
 ];
 
+const howToMove = t("Roost on the home screen begins empty. Log in there, then add it here in Settings, "
+    + "Devices, with “Bring my chats along”.");
 const keeping = isIosBrowser ? `${t("The home screen is safer.")} ${howToInstall} ${howToMove}`
     : t("Most browsers keep it once it is installed.");
 

@@ -72,6 +72,40 @@ import Testing
         #expect(carol.shown.isEmpty && alice.actions.contains(.notSentAgain(lost)))
     }
 
+    @Test func `nor does one who joined before it was confirmed, after any number of restores`() throws {
+        server.confirms = false
+        try server.send(.text("lost"), from: alice, to: server.address)
+        let posts = alice.posts
+        let lost = try #require(posts.last).message
+        let carol = try server.logIn("carol")
+        try add(carol)
+        alice.session = try EncryptedSession(alice.records)
+        for post in posts { try server.pass(to: alice) { session, now, _ in session.sent(post.id, now: now) } }
+        server.confirms = true
+        for _ in 0..<2 { try restore(lost) }
+        #expect(carol.shown.isEmpty && alice.actions.contains(.notSentAgain(lost)))
+    }
+
+    @Test(arguments: [false, true])
+    func `a deletion in the step that ends the backlog stops it`(isInGroup: Bool) throws {
+        let lost = try lose(to: isInGroup ? server.address : Address(bob.user))
+        try server.pass(to: alice) { session, _, _ in session.sendAgain([lost]).actions }
+        try server.restart(alice)
+        try server.pass(to: alice) { session, _, _ in session.forget(lost) }
+        try server.wait(seconds: 1)
+        #expect(bob.shown.isEmpty && alice.session.draftCount == 0)
+    }
+
+    @Test func `it does not wait for the agreement to another identity`() throws {
+        let lost = try lose(to: Address(bob.user))
+        server.devices.removeAll { $0 === bob }
+        server.chains[bob.user] = nil
+        _ = try server.logIn("bob")
+        server.restoredAt = 1
+        try restore(lost)
+        #expect(alice.session.isBlocked(bob.user) && alice.actions.contains(.notSentAgain(lost)))
+    }
+
     @Test func `a new identity does not get it`() throws {
         let lost = try lose(to: Address(bob.user))
         server.devices.removeAll { $0 === bob }
@@ -91,5 +125,16 @@ import Testing
         }
         let session = try EncryptedSession(alice.records)
         #expect(session.repeatCount == 1 && session.keptMessages.contains { $0.content == .text("lost") })
+    }
+
+    @Test(arguments: ["copy-with-latecomer", "draft-with-latecomer"])
+    func `the first formats with latecomers are read`(name: String) throws {
+        let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
+        let sample = Array(try Data(contentsOf: tests.appending(path: "released/records/\(name)")))
+        let isCopy = name.hasPrefix("copy")
+        alice.records[isCopy ? .copy(MessageID(ofPayload: [])) : .draft(4)] = sample
+        let session = try EncryptedSession(alice.records)
+        let copies = session.keptMessages.map { SessionRecord.copy($0.id) }
+        #expect((isCopy ? copies : [.draft(4)]).contains { session.bytes(of: $0) == sample })
     }
 }

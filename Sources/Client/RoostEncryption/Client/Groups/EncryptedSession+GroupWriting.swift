@@ -59,7 +59,7 @@ extension EncryptedSession {
             }
             for draft in drafts where draft.isForAllMembers && !isKeyWaiting {
                 guard list.isAgreed, !awaitKeys(of: list.members, for: draft, now: now),
-                    postToAll(draft, list, now: now, random: &random)
+                    draft.turn != .again || link.isSettled, postToAll(draft, list, now: now, random: &random)
                 else { break }
             }
         }

@@ -89,7 +89,7 @@ extension EncryptedSession {
         for member in added { expectNewKeys(of: member) }
         let readers = added.map(Reader.anyDevice)
         for index in drafts.indices where drafts[index].to == group && drafts[index].isForAllMembers {
-            if drafts[index].turn != .again { drafts[index].posted?.readers += readers }
+            drafts[index].add(readers)
             changes.insert(.draft(drafts[index].id))
         }
         copies.add(readers) { $0.to == group && now.since($0.sentAt) < EncryptedSession.crossingTime }

@@ -57,7 +57,9 @@ struct ShownMessage {
     }
 
     private var advice: String {
-        message.loss == nil || message.body == .deleted ? "" : ". To send it again: /again #\(message.id)"
+        if message.loss == nil || message.body == .deleted { return "" }
+        return message.body == .erased
+            ? ". To repeat it: /erase in that conversation" : ". To send it again: /again #\(message.id)"
     }
 
     private var text: String {
