@@ -39,10 +39,10 @@ def begin(site, size=1):
     save(site)
 
 
-def end_both(site):
+def end_both(site, keep=save):
     site.ask("user", "disable", "alice")
     site.ask("user", "delete", "bobby", "--yes")
-    save(site)
+    keep(site)
 
 
 def go_on(site):
@@ -61,12 +61,12 @@ def cut_the_log(site):
     wait_for("the loss", lambda: json.loads(site.ask("losses", "--json", code=None).stdout)["losses"], 0.2)
 
 
-def put_back_a_copy(site):
+def put_back_a_copy(site, keep=save):
     site.node.kill(signal.SIGTERM)
     copy(data(site.node), site.folder / "older")
     site.node.start()
     site.wait_until_ready()
-    end_both(site)
+    end_both(site, keep)
     site.node.kill()
     shutil.rmtree(data(site.node))
     copy(site.folder / "older", data(site.node))
@@ -128,6 +128,18 @@ def test_an_older_copy_is_a_loss_that_keeps_the_earlier_backup(site):
     assert [loss["cause"] for loss in json.loads(site.ask("losses", "--json", code=None).stdout)["losses"]] == [
         "olderCopy"]
     expect_both_choices(site)
+
+
+def test_a_run_finds_an_older_copy_without_a_follower(site):
+    site.begin(1)
+    for name in BEFORE:
+        nodes.register(site.node, name)
+    put_back_a_copy(site, nightly)
+    assert "gone back: alice, bobby." in nightly(site).stderr
+    nightly(site)
+    assert "olderCopy" in site.ask("losses", "--json", code=None).stdout
+    site.restore("--number", 1)
+    assert site.users() == BEFORE
 
 
 def test_a_run_that_cannot_compare_says_so_and_deletes_nothing(site):

@@ -7,6 +7,8 @@ public protocol FollowedCluster: BackupCluster {
     func changes(after cursor: [UInt8]) async throws -> ChangeRound
     /// When it last found a loss that may have taken registers, among the open and the accepted ones; 0 for never.
     func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime)
+    /// When it last heard of a saved backup, in any target; 0 for never.
+    func lastBackupAt() async throws -> WallTime
     /// Makes it record a loss that it has not noticed, and rewind.
     func recordOlderCopy() async throws
 }

@@ -8,8 +8,8 @@ public struct SetbackSearch: Sendable {
     private static let (filesMax, accountsMax): (Int, Int) = (64, 256)
 
     private let target: any BackupTarget
-    private let cluster: any FollowedCluster
-    private let accounts: any BackupAccounts
+    let cluster: any FollowedCluster
+    let accounts: any BackupAccounts
 
     /// Prepares a search in the part ``TargetPart/changes`` of a target.
     public init(changes: any BackupTarget, cluster: any FollowedCluster, accounts: any BackupAccounts) {
@@ -52,14 +52,14 @@ public struct SetbackSearch: Sendable {
             position: try await saved.end())
     }
 
-    /// The last piece, if it follows this backup and is lost. It may have been the only sign of a setback.
-    func lostEnd(after index: BackupIndex?, keys: Keyring?) async throws -> UnusableFile? {
+    /// Throws if the last piece follows this backup and is lost. It may have been the only sign of a setback.
+    func checkEnd(after index: BackupIndex, keys: Keyring?) async throws {
         let saved = try await ChangeArchive(target, keys: keys)
         let end: ChangePosition = try await saved.end()
-        guard end.piece > 0, let noted = index?.notes?.lastChange, end > noted,
+        guard end.piece > 0, let noted = index.notes?.lastChange, end > noted,
             case .failure(let file) = try await saved.read(ChangeName(series: end.series, piece: end.piece))
-        else { return nil }
-        return file.isLost ? file : nil
+        else { return }
+        if file.isLost { throw file }
     }
 
     /// A run that has left no notes may have saved a setback unseen. If none has notes, this is the oldest backup.
@@ -111,7 +111,7 @@ public struct SetbackSearch: Sendable {
         return undone
     }
 
-    private func read(_ whole: Address, slot: Int) async throws -> [UInt8]? {
+    func read(_ whole: Address, slot: Int) async throws -> [UInt8]? {
         do {
             return try await accounts.read([whole.text], slot: slot).first?.bytes
         } catch BackupError.unreadable {

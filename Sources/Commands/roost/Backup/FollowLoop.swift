@@ -113,6 +113,10 @@ extension ClusterRestoration: FollowedCluster {
         }
     }
 
+    func lastBackupAt() async throws -> WallTime {
+        try await admin.get("/admin/v1/overview", as: Overview.self).backup?.atMs ?? 0
+    }
+
     func recordOlderCopy() async throws {
         do {
             try await admin.post("/admin/v1/losses/older-copy", json: [String: String]())
