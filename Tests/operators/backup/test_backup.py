@@ -240,7 +240,6 @@ class Backups(unittest.TestCase):
         def kill_once(_):
             bucket.before = lambda _: None
             self.node.kill()
-            return 503
 
         bucket.before = kill_once
         with subprocess.Popen(command("backup", *bucket.target, at=self.node), stdout=subprocess.PIPE,
