@@ -135,8 +135,9 @@ def test_a_run_finds_an_older_copy_without_a_follower(site):
     for name in BEFORE:
         nodes.register(site.node, name)
     put_back_a_copy(site, nightly)
-    assert "gone back: alice, bobby." in nightly(site).stderr
+    assert "has lost data that backup 1" in nightly(site).stderr
     nightly(site)
+    assert "gone back: alice, bobby." in refusal(site)
     assert "olderCopy" in site.ask("losses", "--json", code=None).stdout
     site.restore("--number", 1)
     assert site.users() == BEFORE

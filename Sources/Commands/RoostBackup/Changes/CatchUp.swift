@@ -23,8 +23,7 @@ struct CatchUp {
         var pacer = Pacer(percent: pacePercent)
         let end: ContinuousClock.Instant = .now + Self.portion
         while !isDone, .now < end {
-            // The accounts of a damaged or deleted pack all count as changed.
-            let known: SlotSweep.Entries = try await sweep.entries(of: slot, readableIn: archive, key: index.key)
+            let known: SlotSweep.Entries = try await sweep.entries(of: slot, table: table)
             var changed: ArraySlice<String> = try await accounts.list(slot)
                 .filter { known[PackEntry.Key(kind: .account, name: $0.name)]?.entry.version != $0.version }.map(
                     \.name)[...]
@@ -41,5 +40,14 @@ struct CatchUp {
             try await pacer.rest()
         }
         return changes.encode()
+    }
+
+    /// The accounts of a damaged or deleted pack all count as changed.
+    private func table(of pack: Pack) async throws -> [PackEntry] {
+        do {
+            return try await archive.table(of: pack, key: index.key)
+        } catch is UnusableFile {
+            return []
+        }
     }
 }

@@ -17,10 +17,13 @@ public struct SetbackSearch: Sendable {
     }
 
     /// The setback that a new backup of this number must note: a new one, or else the last one of this cluster.
-    /// A cluster that knows nothing of a new one is told.
-    func latest(before number: Int, in archive: BackupArchive) async throws -> Setback? {
+    /// A cluster that knows nothing of a new one is told. `found` is one that the newest backup has shown.
+    func latest(before number: Int, in archive: BackupArchive, found: Setback? = nil) async throws -> Setback? {
         let saved = try await ChangeArchive(target, keys: archive.keys)
-        guard !saved.lengths.isEmpty else { return nil }
+        if var found {
+            found.position = try await saved.end()
+            return found
+        }
         let facts: ClusterFacts = try await cluster.facts()
         guard let last = try await lastWithNotes(of: facts.cluster, in: archive) else { return nil }
         var known: Setback? = last.notes?.setback

@@ -71,9 +71,13 @@ public struct BackupRun: Sendable {
         let retention: Retention = catalog.retention.changed(by: change)
         let number: Int = (archive.numbers.first ?? 0) + 1
         // Before the accounts are read, because later changes can hide a setback. A new one can rewind the cluster.
-        let doubt: String? = await compare(facts, with: catalog.newest, in: archive)
-        let setback: Setback? = try await search?.latest(before: number, in: archive)
-        let present: ClusterFacts = doubt != nil || setback?.after == number ? try await cluster.facts() : facts
+        var check: OlderCopyCheck?
+        if let search, let last = catalog.newest, last.facts.cluster == facts.cluster {
+            check = OlderCopyCheck(with: last, in: archive, search)
+        }
+        let found: Setback? = try await check?.run(before: number, facts)
+        let setback: Setback? = try await search?.latest(before: number, in: archive, found: found)
+        let present: ClusterFacts = setback?.after == number ? try await cluster.facts() : facts
         var new = BackupIndex(number: number, time: now, facts: present, keep: retention.last, key: keys?.active)
         new.notes = BackupNotes(
             isWithoutMedia: files == nil, weekly: retention.weekly, monthly: retention.monthly,
@@ -85,8 +89,9 @@ public struct BackupRun: Sendable {
         var pruning = PruneRun(target, asking: cluster, observer: observer)
         (pruning.change, pruning.changes) = (change, changes)
         var pruned: PruneRun.Outcome?
-        if let doubt {
-            observer.warn("\(doubt) This run deletes no backup.")
+        if let failure = check?.failure {
+            observer.warn(
+                "This run cannot tell whether the cluster has lost changes, and deletes no backup: \(failure)")
         } else {
             await observer.tidy {
                 pruned = try await pruning.prune(BackupArchive(target, keys: keys), &catalog, readsNewest: false)
@@ -96,22 +101,6 @@ public struct BackupRun: Sendable {
         return Outcome(
             index: index, isDamaged: index.packs.contains { catalog.damaged.contains($0.name) },
             recheckedBytes: recheckedBytes, pruned: pruned)
-    }
-
-    /// Says why the cluster is behind the target, or may be. A failure must not prevent the new backup.
-    private func compare(_ facts: ClusterFacts, with last: BackupIndex?, in archive: BackupArchive) async -> String? {
-        guard let search, let last, last.facts.cluster == facts.cluster else { return nil }
-        do {
-            let names: [String] = try await OlderCopyCheck(index: last, archive: archive, search: search).run()
-            guard names.isEmpty else {
-                return "The cluster is older than backup \(last.number): see roost losses. "
-                    + "At least these have gone back: \(names.joined(separator: ", "))."
-            }
-            try await search.checkEnd(after: last, keys: keys)
-            return nil
-        } catch {
-            return "Roost cannot tell whether the cluster has lost changes, as on an older copy: \(error)"
-        }
     }
 
     /// Throws if this run does not belong into the target.

@@ -8,26 +8,43 @@ struct OlderCopyCheck {
     private static let accountsMax: Int = 4096
     private static let namesMax: Int = 20
 
-    let index: BackupIndex
-    let archive: BackupArchive
-    let search: SetbackSearch
+    private let index: BackupIndex
+    private let archive: BackupArchive
+    private let search: SetbackSearch
+    private var undone: Set<String> = []
+    /// Why the comparison is not complete. That must not prevent the new backup.
+    private(set) var failure: (any Error)?
 
-    /// Returns the users who have gone back, or some of them. If there are any, the cluster has recorded a loss.
-    func run() async throws -> [String] {
-        guard try await search.cluster.lastBackupAt() < index.time else { return [] }
-        let undone: [String] = try await undone()
-        // The accounts come first: their slots answer only after their losses are recorded.
-        let (open, accepted): (WallTime, WallTime) = try await search.cluster.lossesFoundAt()
-        guard !undone.isEmpty, open == 0, accepted < index.time else { return [] }
-        try await search.cluster.recordOlderCopy()
-        return Array(undone.sorted().prefix(Self.namesMax))
+    init(with index: BackupIndex, in archive: BackupArchive, _ search: SetbackSearch) {
+        (self.index, self.archive, self.search) = (index, archive, search)
     }
 
-    private func undone() async throws -> [String] {
+    /// Returns the setback that the next backup must note, after the cluster has recorded it as a loss.
+    mutating func run(before number: Int, _ facts: ClusterFacts) async throws -> Setback? {
+        do {
+            if try await search.cluster.lastBackupAt() < index.time { try await compare() }
+            try await search.checkEnd(after: index, keys: archive.keys)
+        } catch {
+            failure = error
+        }
+        guard !undone.isEmpty else { return nil }
+        // The accounts come first: their slots answer only after their losses are recorded.
+        let (open, accepted): (WallTime, WallTime) = try await search.cluster.lossesFoundAt()
+        let known: WallTime = max(open, accepted)
+        guard known == 0 || known < index.time && facts.generation == index.facts.generation else { return nil }
+        try await search.cluster.recordOlderCopy()
+        return Setback(
+            before: index.number, after: number, undone: BackupGaps(accounts: undone),
+            lossAt: try await search.cluster.lossesFoundAt().open)
+    }
+
+    private mutating func compare() async throws {
         var sweep = SlotSweep(index.packs)
-        var (undone, compared): ([String], Int) = ([], 0)
+        var compared: Int = 0
         for slot in 0..<index.facts.slots where compared < Self.accountsMax && undone.count < Self.namesMax {
-            let saved: SlotSweep.Entries = try await sweep.entries(of: slot, readableIn: archive, key: index.key)
+            let saved: SlotSweep.Entries = try await sweep.entries(of: slot) { [archive, index] in
+                try await archive.table(of: $0, key: index.key)
+            }
             let versions: [String: UInt64] = Dictionary(try await search.accounts.list(slot)) { $1 }
             for (key, (entry, pack)) in saved where key.kind == .account && versions[key.name] != entry.version {
                 // The backup has an earlier state of an account that it lacks.
@@ -37,10 +54,10 @@ struct OlderCopyCheck {
                 else { continue }
                 var registers = RegisterChanges()
                 try registers.add(account: await archive.content(of: entry, in: index.packs[pack], key: index.key))
-                if try registers.isAhead(of: present, of: user) { undone.append(key.name) }
+                if try registers.isAhead(of: present, of: user) { undone.insert(key.name) }
                 compared += 1
             }
+            try await archive.target.renewLock()
         }
-        return undone
     }
 }

@@ -1,5 +1,3 @@
-import RoostCore
-
 /// Hands out the current entries of packs, slot by slot. It holds only the tables that reach across the present slot.
 struct SlotSweep {
     /// The entries of a slot, each with the position of its pack in the list.
@@ -22,16 +20,5 @@ struct SlotSweep {
             }
         }
         return Entries((ahead.removeValue(forKey: slot) ?? []).map { ($0.entry.key, $0) }) { $1 }
-    }
-
-    /// The same, without the entries of packs whose tables are unusable.
-    mutating func entries(of slot: Int, readableIn archive: BackupArchive, key: MasterKey?) async throws -> Entries {
-        try await entries(of: slot) { pack in
-            do {
-                return try await archive.table(of: pack, key: key)
-            } catch is UnusableFile {
-                return []
-            }
-        }
     }
 }

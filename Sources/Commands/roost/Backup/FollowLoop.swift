@@ -114,7 +114,10 @@ extension ClusterRestoration: FollowedCluster {
     }
 
     func lastBackupAt() async throws -> WallTime {
-        try await admin.get("/admin/v1/overview", as: Overview.self).backup?.atMs ?? 0
+        struct Heard: Decodable {
+            let backup: LastBackup?
+        }
+        return try await admin.get("/admin/v1/overview", as: Heard.self).backup?.atMs ?? 0
     }
 
     func recordOlderCopy() async throws {
