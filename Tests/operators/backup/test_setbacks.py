@@ -9,9 +9,10 @@ import signal
 import pytest
 
 from harness import build, nodes
-from harness.operating import finish
+from harness.operating import admin_request, finish
 from harness.waiting import wait_for
 from operators.damage.servers import copy, data, eventually
+from operators.test_lost_accounts import create, join, waiting
 
 from .followed_site import PASSWORD, Site
 
@@ -61,12 +62,12 @@ def cut_the_log(site):
     wait_for("the loss", lambda: json.loads(site.ask("losses", "--json", code=None).stdout)["losses"], 0.2)
 
 
-def put_back_a_copy(site, keep=save):
+def put_back_a_copy(site, keep=save, change=end_both):
     site.node.kill(signal.SIGTERM)
     copy(data(site.node), site.folder / "older")
     site.node.start()
     site.wait_until_ready()
-    end_both(site, keep)
+    change(site, keep)
     site.node.kill()
     shutil.rmtree(data(site.node))
     copy(site.folder / "older", data(site.node))
@@ -141,6 +142,27 @@ def test_a_run_finds_an_older_copy_without_a_follower(site):
     assert "olderCopy" in site.ask("losses", "--json", code=None).stdout
     site.restore("--number", 1)
     assert site.users() == BEFORE
+
+
+def test_a_run_finds_a_copy_that_lacks_only_messages_of_a_group(site):
+    def write(site, keep):
+        alice.send(group)
+        wait_for("the message", lambda: len(waiting(alice)) == 2)
+        keep(site)
+
+    site.begin(1)
+    alice = join(site.node, "alice")
+    group = create(alice)
+    wait_for("the group's first event", lambda: waiting(alice))
+    put_back_a_copy(site, nightly, write)
+    assert "has lost data that backup 1" in nightly(site).stderr
+
+
+def test_an_operator_declares_an_older_copy(site):
+    site.begin(1)
+    site.ask("losses", "declare", "--yes")
+    assert "olderCopy" in site.ask("losses", "--json", code=None).stdout
+    assert json.loads(admin_request(site.node, "/admin/v1/backup/cluster"))["generation"] > 0
 
 
 def test_a_run_that_cannot_compare_says_so_and_deletes_nothing(site):

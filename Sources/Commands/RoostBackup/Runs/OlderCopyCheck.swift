@@ -1,7 +1,7 @@
 import RoostCore
 import RoostNode
 
-/// Compares a cluster's users with its newest backup, if the cluster has not heard of that one. Either the run was
+/// Compares a cluster's registers with its newest backup, if the cluster has not heard of that one. Either the run was
 /// killed before it could report, or the nodes run on copies from before it.
 struct OlderCopyCheck {
     /// Each takes a request to the target.
@@ -48,13 +48,13 @@ struct OlderCopyCheck {
             let versions: [String: UInt64] = Dictionary(try await search.accounts.list(slot)) { $1 }
             for (key, (entry, pack)) in saved where key.kind == .account && versions[key.name] != entry.version {
                 // The backup has an earlier state of an account that it lacks.
-                guard let user = UserName(key.name).map(Address.init),
+                guard let whole = Address(key.name),
                     index.notes?.lacks.accounts.contains(key.name) != true,
-                    let present = try await search.read(user, slot: slot)
+                    let present = try await search.read(whole, slot: slot)
                 else { continue }
                 var registers = RegisterChanges()
                 try registers.add(account: await archive.content(of: entry, in: index.packs[pack], key: index.key))
-                if try registers.isAhead(of: present, of: user) { undone.insert(key.name) }
+                if try registers.isAhead(of: present, of: whole) { undone.insert(key.name) }
                 compared += 1
             }
             try await archive.target.renewLock()

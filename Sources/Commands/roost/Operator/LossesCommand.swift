@@ -9,7 +9,7 @@ import RoostServerCore
 struct LossesCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "losses", abstract: "Show and accept the loss of data of which no node has a whole copy.",
-        subcommands: [List.self, Accept.self], defaultSubcommand: List.self)
+        subcommands: [List.self, Accept.self, DeclareLossCommand.self], defaultSubcommand: List.self)
 
     private static let path: String = "/admin/v1/losses"
 
@@ -51,7 +51,7 @@ struct LossesCommand: AsyncParsableCommand {
 
         private static let causes: [String: String] = [
             "damagedLog": "a damaged log", "damagedFile": "damaged files", "lostOwners": "owners that were given up",
-            "olderCopy": "the nodes lack changes that their backup has, as on an older copy. See roost backup list",
+            "olderCopy": "the nodes run on an older copy of their data. roost backup list may say who has gone back",
             "incompleteBackup": "the backup that was restored lacked it",
             Loss.lostRegion: "a region that was unlinked, or restored from an earlier time",
             Loss.uncheckedRegion: "a link or an unlink that is not complete. If it has ended, run it again. "
