@@ -196,6 +196,26 @@ class BootOldNodes(Step):
             node.kill()
 
 
+class DeclareLoss(Step):
+    """The region rewinds although it has lost nothing."""
+
+    region: str
+
+    def allowed(self, model):
+        # After a backup, the next restore would need a choice.
+        is_whole = all(each.state != "lost" for each in model.accounts)
+        return model.serves(self.region) and not model.silent and is_whole and self.region not in model.backups
+
+    def perform(self, world):
+        require(world, "losses", "declare")
+        site = world.sites[self.region]
+        site.operate("losses", "declare", "--yes")
+        site.operate("losses", "accept", "--all")
+
+    def note(self, model):
+        model.has_gone_back = True
+
+
 class AcceptLosses(Step):
     """Until then, no region gives a stranger a name that a loss lists."""
 
