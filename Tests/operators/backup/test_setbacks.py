@@ -146,8 +146,10 @@ def test_a_run_finds_an_older_copy_without_a_follower(site):
 
 def test_a_run_finds_a_copy_that_lacks_only_messages_of_a_group(site):
     def write(site, keep):
-        alice.send(group)
-        wait_for("the message", lambda: len(waiting(alice)) == 2)
+        # Each takes a round of its own. A restart may repeat one round on the copy too.
+        for count in range(2, 8):
+            alice.send(group)
+            wait_for("the message", lambda count=count: len(waiting(alice)) == count)
         keep(site)
 
     site.begin(1)

@@ -1,6 +1,7 @@
 """Operators back up, follow the changes, restore, and accept what is lost."""
 
 from harness.http_client import request
+from operators.damage.servers import eventually
 from operators.restoring.case import admin
 
 from .. import given_up
@@ -210,7 +211,7 @@ class DeclareLoss(Step):
         require(world, "losses", "declare")
         site = world.sites[self.region]
         site.operate("losses", "declare", "--yes")
-        site.operate("losses", "accept", "--all")
+        eventually(site.operate, "losses", "accept", "--all")
 
     def note(self, model):
         model.has_gone_back = True

@@ -6,7 +6,7 @@ import RoostNode
 struct OlderCopyCheck {
     /// Each takes a request to the target.
     private static let accountsMax: Int = 4096
-    private static let namesMax: Int = 20
+    private static let namesMax: Int = 256
 
     private let index: BackupIndex
     private let archive: BackupArchive
@@ -53,7 +53,8 @@ struct OlderCopyCheck {
                     let present = try await search.read(whole, slot: slot)
                 else { continue }
                 var registers = RegisterChanges()
-                try registers.add(account: await archive.content(of: entry, in: index.packs[pack], key: index.key))
+                let bytes: [UInt8] = try await archive.content(of: entry, in: index.packs[pack], key: index.key)
+                try registers.add(account: bytes, withOrder: true)
                 if try registers.isAhead(of: present, of: whole) { undone.insert(key.name) }
                 compared += 1
             }

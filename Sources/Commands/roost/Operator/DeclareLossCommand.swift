@@ -6,17 +6,15 @@ struct DeclareLossCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "declare", abstract: "Tell the cluster that it runs on an older copy of its data.")
 
-    @Flag(help: "Confirm that all devices connect again, and that sign-ups stop until the loss is accepted.")
+    @Flag(help: "Do not ask for confirmation.")
     var yes: Bool = false
     @OptionGroup var node: NodeOption
 
-    func validate() throws {
-        guard yes else {
-            throw ValidationError("All devices connect again, and sign-ups stop until you accept the loss. Add --yes.")
-        }
-    }
-
     func run() async throws {
+        if !yes {
+            Output.warning("All devices connect again, and sign-ups stop until you accept the loss.")
+            try ChangeOptions.ask()
+        }
         do {
             _ = try await node.post("/admin/v1/losses/older-copy", [String: String](), as: [String: String].self)
         } catch ClientError.refused(_, status: 404, _, _) {

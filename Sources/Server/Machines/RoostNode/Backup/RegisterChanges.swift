@@ -36,10 +36,10 @@ public struct RegisterChanges: Sendable {
         }
     }
 
-    /// Adds the registers of an encoded ``SavedAccount``.
-    public mutating func add(account bytes: [UInt8]) throws(ByteReaderError) {
+    /// Adds the registers of an encoded ``SavedAccount``. A group's sequence is only for comparisons.
+    public mutating func add(account bytes: [UInt8], withOrder: Bool = false) throws(ByteReaderError) {
         for case (.register(let key, let state), _) in try SavedAccount(decoding: bytes).records
-        where Self.follows(state, at: key) {
+        where Self.follows(state, at: key) || withOrder && key.storedKind == .order {
             add(state, at: key)
         }
     }

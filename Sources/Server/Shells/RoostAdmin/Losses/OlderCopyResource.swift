@@ -6,7 +6,7 @@ import RoostOverview
 import RoostRing
 import RoostTransport
 
-/// A backup has found that the cluster lacks changes which its target has. The nodes cannot see that themselves if they
+/// A backup or an operator has found that the cluster lacks changes. The nodes cannot see that themselves if they
 /// run on older copies of their directories. They go on as after any other loss of unknown records.
 struct OlderCopyResource: AdminFeature {
     let exchange: LossExchange
