@@ -29,7 +29,9 @@ struct FloodTests {
         var tries = 0
         let isBlocked = try await eventually {
             if server.log.seen.events.contains(.addressBlocked) { return true }
-            for _ in 0..<10 { _ = try connect(to: host, server, timeout: .milliseconds(500)) }
+            // Without this wait, a slow loop would get ever more connections. Other tests share it.
+            let attempts = try (0..<10).map { _ in try connect(to: host, server, timeout: .milliseconds(500)) }
+            _ = try await EventLoopFuture.whenAllSucceed(attempts, on: server.group.next()).get()
             tries += 10
             return false
         }
