@@ -222,9 +222,11 @@ let package = Package(
         library("Server/Shells/RoostHTTP", ["RoostTLS", nioCore, nioSSL, httpClient]),
         library("Server/Shells/RoostS3", ["RoostCore", "RoostHTTP", nioCore, nioPosix, nioHTTP1, httpClient]),
         library(
-            "Server/Shells/RoostACME", ["RoostCore", "RoostHTTP", nioCore, nioHTTP1, nioSSL, httpClient, crypto, x509]),
+            "Server/Shells/RoostACME", ["RoostCore", "RoostHTTP", nioCore, nioHTTP1, nioSSL, httpClient, crypto, x509],
+            settings: unoptimized),
         library(
-            "Server/Shells/RoostOIDC", ["RoostCore", "RoostHTTP", nioCore, nioPosix, nioHTTP1, httpClient, jwt]),
+            "Server/Shells/RoostOIDC", ["RoostCore", "RoostHTTP", nioCore, nioPosix, nioHTTP1, httpClient, jwt],
+            settings: unoptimized),
         library(
             "Server/Shells/RoostPushSender",
             [

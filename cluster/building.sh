@@ -101,7 +101,7 @@ precompile_headers() {
 
 # swift_build OPTION…: becomes `swift build` for the chosen build.
 swift_build() {
-    local scratch=${built%/*} optimization=-O2 name environment=()
+    local scratch=${built%/*} optimization=-O2 name environment=() compilers=()
     # The tests need the layout of the native build system, which Swift 6.4 no longer takes by itself.
     local options=(--build-system native --scratch-path "$scratch" --configuration "${built##*/}" --force-resolved-versions)
     # Line tables are enough for backtraces and profiles. Full debug information makes the build an eighth longer.
@@ -111,11 +111,14 @@ swift_build() {
     if [[ $build_kind == draft ]]; then
         optimization=-O0
         options+=(-Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2)
-        # A draft also does without the compiler's checks of its own work, and takes the quicker linker.
-        if is_tested_swift; then
-            for name in -Xfrontend -disable-llvm-verify -Xfrontend -sil-verify-none -use-ld=lld; do
-                options+=(-Xswiftc "$name")
-            done
+    fi
+    if is_tested_swift; then
+        # The compiler's checks of its own work change nothing in the program.
+        for name in -disable-llvm-verify -sil-verify-none; do options+=(-Xswiftc -Xfrontend -Xswiftc "$name"); done
+        if [[ $build_kind == draft ]]; then
+            options+=(-Xswiftc -use-ld=lld)
+        elif [[ -z ${SWIFT_EXEC:-} ]]; then
+            compilers=("SWIFT_EXEC=$root/cluster/swiftc" "SWIFT_EXEC_MANIFEST=$(toolchain)/bin/swiftc")
         fi
     fi
     pin_packages || return
@@ -135,11 +138,11 @@ swift_build() {
     # If another user owns this folder, the compiler writes the expansions of macros into the checkout.
     name=${TMPDIR:-/tmp}/swift-generated-sources
     if [[ -e $name && ! -w $name ]]; then mkdir -p "$root/.build/tmp" && environment+=("TMPDIR=$root/.build/tmp"); fi
-    # Huge pages save the compilers about 7 % of their time.
-    environment+=("GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1}")
+    # Huge pages save the compilers about 7 % of their time, and a larger cache of freed memory about as much.
+    environment+=("GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=65535}")
     # Builds from within the package: with --package-path, SwiftPM rebuilds files that a build from within has built,
     # and the other way round.
-    exec env -C "$root" "${environment[@]}" swift build "${options[@]}" "$@"
+    exec env -C "$root" "${environment[@]}" "${compilers[@]}" swift build "${options[@]}" "$@"
 }
 
 # build WHAT OPTION…
