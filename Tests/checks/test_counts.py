@@ -1,4 +1,4 @@
-"""Counts of work, which do not depend on the speed of the machine."""
+"""Counts of work, which vary less between machines than times."""
 
 import pytest
 from harness import build
@@ -20,7 +20,9 @@ def test_more_idle_clients_than_the_default_cache_holds():
     check(COUNTS, "--idle-clients", 25000)
 
 
+@pytest.mark.long
 @pytest.mark.alone
 @pytest.mark.builds("roost-bench")
 def test_system_calls_for_a_message_at_full_speed(roost, port):
+    """A turn has a millisecond of work, so a slow machine needs more calls. `WorkSharesTests` checks its size."""
     check("bench/calls", roost, "--port", port, "--bench", build.DIRECTORY / "roost-bench")
