@@ -3,6 +3,7 @@
 import datetime
 import json
 import os
+import re
 import shutil
 import signal
 
@@ -16,8 +17,9 @@ from operators.test_lost_accounts import create, join, waiting
 
 from .followed_site import PASSWORD, Site
 
-# Every later release must restore this target. Never write it again.
+# Every later release must restore these targets. Never write them again.
 SAMPLE = build.ROOT / "Tests/released/setback-1"
+STAMPED_SAMPLE = build.ROOT / "Tests/released/stamps-1"
 BEFORE = {"alice": "disabled", "bobby": "deleted"}
 AFTER = dict.fromkeys(["alice", "bobby", "later"], "active")
 
@@ -79,6 +81,31 @@ def nightly(site):
     return site.ask("backup", *site.target, "--pace", 100, "--keep", 1)
 
 
+def causes(site):
+    return [loss["cause"] for loss in json.loads(site.ask("losses", "--json").stdout)["losses"]]
+
+
+def numbers(site):
+    return sorted(int(file.stem[7:]) for file in site.backups.glob("*.index"))
+
+
+def spoil(site, pattern):
+    files = list(site.backups.glob(pattern))
+    assert files
+    for file in files:
+        file.write_text("damaged")
+
+
+def expect_hold_until_accepted(site, cause):
+    before = numbers(site)
+    for _ in range(2):
+        nightly(site)
+    assert re.fullmatch(cause, " ".join(causes(site))) and set(before) < set(numbers(site))
+    wait_for("the status", lambda: "dataLost" in [each["kind"] for each in site.overview()["problems"]], 0.2)
+    accept_and_back_up(site)
+    assert causes(site) == [] and len(numbers(site)) == 1
+
+
 def accept_and_back_up(site):
     eventually(site.ask, "losses", "accept", "--all")
     nightly(site)
@@ -126,8 +153,7 @@ def test_an_older_copy_is_a_loss_that_keeps_the_earlier_backup(site):
     put_back_a_copy(site)
     save(site)
     nightly(site)
-    assert [loss["cause"] for loss in json.loads(site.ask("losses", "--json", code=None).stdout)["losses"]] == [
-        "olderCopy"]
+    assert causes(site) == ["olderCopy"]
     expect_both_choices(site)
 
 
@@ -144,6 +170,80 @@ def test_a_run_finds_an_older_copy_without_a_follower(site):
     assert site.users() == BEFORE
 
 
+@pytest.mark.parametrize(("damaged", "cause"), [
+    (None, "olderCopy"),
+    ("backup-000002-*.pack", "olderCopy"),
+    ("backup-000002.*", "uncheckedBackup"),
+    # The comparison may find one of the lost records of the cluster itself.
+    ("backup-000002.spare", "uncheckedBackup|olderCopy"),
+    pytest.param("backup-000002.index", "olderCopy", marks=pytest.mark.long),
+    pytest.param("backup-000001*", "olderCopy", marks=pytest.mark.long),
+])
+def test_a_copy_that_lacks_only_a_message_keeps_all_backups(site, damaged, cause):
+    def write(site, keep):
+        alice.send("bobby")
+        wait_for("the message", lambda: waiting(bobby))
+        keep(site)
+
+    site.begin(1)
+    alice, bobby = (join(site.node, name) for name in BEFORE)
+    nightly(site)
+    put_back_a_copy(site, lambda site: site.ask("backup", *site.target, "--pace", 100, "--keep", 2), write)
+    # Another target has the same numbers, and later times.
+    for _ in range(2):
+        site.ask("backup", site.folder / "other", "--pace", 100)
+    if damaged:
+        spoil(site, damaged)
+    assert "may lack data" in site.ask("backup", "prune", *site.target, "--number", 1, code=None).stderr
+    assert numbers(site) == [1, 2]
+    expect_hold_until_accepted(site, cause)
+
+
+def test_damaged_backups_alone_are_no_loss(site):
+    site.begin(1)
+    nodes.register(site.node, "alice")
+    nightly(site)
+    for pattern in "*.pack", "*.spare", "backup-*":
+        spoil(site, pattern)
+        nightly(site)
+        assert causes(site) == [] and len(numbers(site)) == 1
+
+
+def test_a_restore_needs_a_choice_after_a_declared_copy_without_a_follower(site):
+    site.begin(1)
+    for name in BEFORE:
+        nodes.register(site.node, name)
+    put_back_a_copy(site, nightly)
+    site.ask("losses", "declare", "--yes")
+    spoil(site, "*.pack")
+    accept_and_back_up(site)
+    assert causes(site) == []
+    assert "--number 1 " in (said := refusal(site)) and "add --partial" in said
+
+
+def test_a_second_rewind_is_a_setback_without_the_record_of_losses(site):
+    site.begin(1)
+    for then in save, Site.stop_following:
+        site.ask("losses", "declare", "--yes")
+        eventually(site.ask, "losses", "accept", "--all")
+        then(site)
+    site.node.kill(signal.SIGTERM)
+    for file in data(site.node).glob("losses*"):
+        file.unlink()
+    site.node.start()
+    site.wait_until_ready()
+    assert "has lost data that backup 1" in nightly(site).stderr
+
+
+def test_the_stamps_of_the_sample_are_found(site):
+    site.target = [STAMPED_SAMPLE]
+    site.restore()
+    site.wait_until_ready()
+    cases = ({"place": 0, "atMs": 1798769928620}, True), ({"place": 2855025139}, True), ({"place": 0}, False)
+    for stamp, is_stored in cases:
+        assert json.loads(admin_request(site.node, "/admin/v1/backup/find-stamp", stamp))["isStored"] == is_stored
+
+
 def test_a_run_finds_a_copy_that_lacks_only_messages_of_a_group(site):
     def write(site, keep):
         # Each takes a round of its own. A restart may repeat one round on the copy too.
@@ -157,6 +257,8 @@ def test_a_run_finds_a_copy_that_lacks_only_messages_of_a_group(site):
     group = create(alice)
     wait_for("the group's first event", lambda: waiting(alice))
     put_back_a_copy(site, nightly, write)
+    # Without the note of the stamp, only the comparison can be sure.
+    spoil(site, "*.spare")
     assert "has lost data that backup 1" in nightly(site).stderr
 
 
@@ -171,8 +273,13 @@ def test_a_run_that_cannot_compare_says_so_and_deletes_nothing(site):
     begin(site)
     end_both(site)
     max(site.backups.glob("*.piece")).write_bytes(b"damaged")
+    # Until a restart, the node's journal shows that it has not gone back.
+    site.node.kill()
+    site.node.start()
+    site.wait_until_ready()
     assert "cannot tell whether the cluster has lost changes" in nightly(site).stderr
-    assert len(list(site.backups.glob("*.index"))) == 2
+    assert 1 in numbers(site)
+    expect_hold_until_accepted(site, "uncheckedBackup")
 
 
 @pytest.mark.long

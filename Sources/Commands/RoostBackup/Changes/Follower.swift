@@ -1,18 +1,6 @@
 import RoostCore
 import RoostNode
 
-/// A cluster whose changes can be followed.
-public protocol FollowedCluster: BackupCluster {
-    /// What has changed since the round that gave this cursor. An empty cursor begins now.
-    func changes(after cursor: [UInt8]) async throws -> ChangeRound
-    /// When it last found a loss that may have taken registers, among the open and the accepted ones; 0 for never.
-    func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime)
-    /// When it last heard of a saved backup, in any target; 0 for never.
-    func lastBackupAt() async throws -> WallTime
-    /// Makes it record a loss that it has not noticed, and rewind.
-    func recordOlderCopy() async throws
-}
-
 /// Saves a cluster's changes, one step after the other. Any step may fail, and the next one misses nothing.
 public struct Follower {
     /// What a step has done.
@@ -170,13 +158,13 @@ public struct Follower {
         head = nil
         let survey: Survey = try await survey()
         let archive: BackupArchive = survey.archive
-        let search = SetbackSearch(changes: target, cluster: cluster, accounts: accounts)
+        let search = SetbackSearch(cluster: cluster, accounts: accounts)
         if savedAt != nil { _ = try archive.chosenNumber(nil) }
         // After a loss, ballots begin again. They would lose against those of an earlier backup.
         guard let index = survey.newest?.index, index.facts.cluster == round.cluster,
             index.key == keys?.active,
             round.lossAt <= max(index.time, losses.answered),
-            try await search.latest(before: index.number + 1, in: archive)?.after != index.number + 1
+            try await !search.verdict(before: index.number + 1, in: archive, survey.saved).needsRun
         else {
             losses.asked = round.lossAt
             return .needsBackup

@@ -19,13 +19,17 @@ public struct Setback: Equatable, Sendable {
         undone.accounts.filter { UserName($0) != nil }.sorted()
     }
 
+    mutating func cover(_ losses: (open: WallTime, accepted: WallTime, rewind: WallTime)) {
+        lossAt = max(lossAt, losses.open, losses.accepted, losses.rewind)
+    }
+
     /// Those between the backups of one cluster. Both lists begin with the oldest.
     static func all(among backups: [BackupIndex]) -> [Setback] {
         var found: [Setback] = []
         for setback in backups.compactMap({ $0.notes?.setback }) where setback.after != found.last?.after {
             found.append(setback)
         }
-        // Without notes, the generation still shows a rewind.
+        // Without notes, the generation still shows a cluster's first rewind. The next run finds later ones again.
         for (old, new) in zip(backups, backups.dropFirst())
         where new.notes == nil && new.facts.generation > old.facts.generation {
             guard !found.contains(where: { $0.before < new.number && new.number <= $0.after }) else { continue }

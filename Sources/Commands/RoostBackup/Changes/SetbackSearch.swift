@@ -1,68 +1,133 @@
 import RoostCore
 import RoostNode
 
-/// Finds out whether a cluster is behind the changes in its target: by its record of losses, and by comparing the
-/// newest changes with its accounts. Only the comparison shows a node that runs on an older copy of its directory.
+/// Finds out whether a cluster descends from all that its target has. Stamps show that for the backups, and journals
+/// for the changes. Without them, it compares accounts.
 public struct SetbackSearch: Sendable {
-    /// An older copy lacks the newest changes, so these are enough.
-    private static let (filesMax, accountsMax): (Int, Int) = (64, 256)
+    /// What a search has found. Without a new setback, a doubt and a failure, the cluster descends from the target.
+    struct Verdict {
+        /// What the next backup must note: a new setback, or else the last one of this cluster.
+        var setback: Setback?
+        var isNew: Bool = false
+        /// Whether none of the cluster's losses explains the new setback.
+        var isUnrecorded: Bool = false
+        /// Why no search will ever tell.
+        var doubt: String?
+        /// Why this search could not tell.
+        var failure: String?
 
-    private let target: any BackupTarget
-    let cluster: any FollowedCluster
-    let accounts: any BackupAccounts
-
-    /// Prepares a search in the part ``TargetPart/changes`` of a target.
-    public init(changes: any BackupTarget, cluster: any FollowedCluster, accounts: any BackupAccounts) {
-        (target, self.cluster, self.accounts) = (changes, cluster, accounts)
+        /// Whether a run has something to record.
+        var needsRun: Bool { isNew || doubt != nil }
     }
 
-    /// The setback that a new backup of this number must note: a new one, or else the last one of this cluster.
-    /// A cluster that knows nothing of a new one is told. `found` is one that the newest backup has shown.
-    func latest(before number: Int, in archive: BackupArchive, found: Setback? = nil) async throws -> Setback? {
-        let saved = try await ChangeArchive(target, keys: archive.keys)
-        if var found {
-            found.position = try await saved.end()
-            return found
-        }
+    /// An older copy lacks the newest changes, so these are enough.
+    private static let filesMax: Int = 64
+
+    let cluster: any FollowedCluster
+    private let accounts: any BackupAccounts
+
+    /// Prepares a search.
+    public init(cluster: any FollowedCluster, accounts: any BackupAccounts) {
+        (self.cluster, self.accounts) = (cluster, accounts)
+    }
+
+    /// Searches, and makes a setback or a doubt an open loss, which lasts whatever happens to the run and its files.
+    func record(before number: Int, in archive: BackupArchive, _ saved: ChangeArchive) async throws -> Verdict {
+        var verdict: Verdict = try await verdict(before: number, in: archive, saved)
+        guard verdict.isUnrecorded || verdict.doubt != nil else { return verdict }
+        try await cluster.recordOlderCopy(isCertain: verdict.isUnrecorded)
+        if verdict.isNew { verdict.setback?.cover(try await cluster.lossesFoundAt()) }
+        return verdict
+    }
+
+    /// Changes nothing. `number` is that of the next backup.
+    func verdict(before number: Int, in archive: BackupArchive, _ saved: ChangeArchive) async throws -> Verdict {
         let facts: ClusterFacts = try await cluster.facts()
-        guard let last = try await lastWithNotes(of: facts.cluster, in: archive) else { return nil }
-        var known: Setback? = last.notes?.setback
-        known?.undone = BackupGaps()
+        let last: BackupIndex? = try await lastWithNotes(of: facts.cluster, in: archive)
+        var verdict = Verdict(setback: last?.notes?.setback)
+        verdict.setback?.undone = BackupGaps()
+        var undone = UndoneAccounts(among: accounts)
+        var before: Int? = try await backupAhead(in: archive, facts, &undone, &verdict)
+        if before == nil, let last { before = try await changesAhead(of: last, in: saved, facts, &undone, &verdict) }
+        guard let before else { return verdict }
+        var setback = Setback(
+            before: min(before, number - 1), after: number, undone: BackupGaps(accounts: undone.names),
+            lossAt: verdict.setback?.lossAt ?? 0, position: try await saved.end())
+        setback.cover(try await cluster.lossesFoundAt())
+        return Verdict(setback: setback, isNew: true, isUnrecorded: verdict.isUnrecorded)
+    }
+
+    /// The newest backup that has something which the cluster has lost.
+    private func backupAhead(
+        in archive: BackupArchive, _ facts: ClusterFacts, _ undone: inout UndoneAccounts, _ verdict: inout Verdict
+    ) async throws -> Int? {
+        var hasReadOne: Bool = false
+        for number in archive.numbers where number > verdict.setback?.before ?? 0 {
+            let index: BackupIndex? = try await archive.indexIfUsable(number)
+            if let index, index.facts.cluster != facts.cluster {
+                // Whoever has restored the cluster has chosen to leave the unreadable ones behind.
+                if !hasReadOne { verdict.doubt = nil }
+                return nil
+            }
+            defer { hasReadOne = hasReadOne || index != nil }
+            let state: StampState = await cluster.findStamp(number, at: index?.time)
+            // Its run has checked all earlier ones. But without its notes, their setback must be found again.
+            if state == .present, index?.notes != nil { return nil }
+            if case .unknown(let reason) = state {
+                verdict.failure = reason
+                return nil
+            }
+            guard case .absent(let isForgotten, let unstampedAt) = state else { continue }
+            let isCertain: Bool = index?.notes?.isStamped == true && !isForgotten
+            guard isCertain || !hasReadOne else { continue }
+            var flaw: String? = index?.notes == nil ? "Its index or its spare is missing or damaged." : nil
+            do {
+                if let index { try await undone.compare(with: index, in: archive) }
+            } catch {
+                flaw = "\(error)"
+            }
+            if let index, isCertain || !undone.names.isEmpty {
+                // The accounts come first: their slots answer only after their losses are recorded.
+                let (open, accepted, _): (WallTime, WallTime, WallTime) = try await cluster.lossesFoundAt()
+                verdict.isUnrecorded = max(open, accepted) <= max(index.time, verdict.setback?.lossAt ?? 0)
+                return number
+            }
+            if let flaw, unstampedAt < index?.time ?? .highest {
+                verdict.doubt = "It does not know backup \(number). \(flaw)"
+            }
+        }
+        return nil
+    }
+
+    /// The last backup before saved changes that the cluster may have lost.
+    private func changesAhead(
+        of last: BackupIndex, in saved: ChangeArchive, _ facts: ClusterFacts, _ undone: inout UndoneAccounts,
+        _ verdict: inout Verdict
+    ) async throws -> Int? {
+        let known: Setback? = verdict.setback
         let files: [ChangeName] = saved.lengths.keys.filter { $0.position > known?.position ?? ChangePosition() }
             .sorted { $0.position < $1.position }.suffix(Self.filesMax).reversed()
-        guard let head = try await first(of: files, in: saved), head.round.cluster == facts.cluster else {
-            return known
-        }
-        let round: ChangeRound? = await round(after: head)
-        let hasNewLoss: Bool = round.map { $0.lossAt > head.round.lossAt } ?? true
-        guard hasNewLoss || round?.isComplete != true else { return known }
-        // The accounts come first: their slots answer only after their losses are recorded.
-        let undone: Set<String> = try await undone(by: files, in: saved, facts)
-        var (open, accepted): (WallTime, WallTime) = try await cluster.lossesFoundAt()
-        let covered: WallTime = known?.lossAt ?? 0
-        let isRecorded: Bool =
-            open > max(covered, head.round.lossAt) || accepted > max(covered, head.readAt, last.time)
-        let hasRewound: Bool = hasNewLoss && facts.generation > last.facts.generation
-        guard isRecorded || hasRewound || !undone.isEmpty else { return known }
-        // Pieces from before a known loss prove no new one.
-        if !isRecorded, try await !self.undone(by: files, since: head.round.lossAt, in: saved, facts).isEmpty {
-            try await cluster.recordOlderCopy()
-            (open, accepted) = try await cluster.lossesFoundAt()
-        }
-        return Setback(
-            before: min(max(last.number, head.base), number - 1), after: number,
-            undone: BackupGaps(accounts: undone), lossAt: max(covered, open, accepted),
-            position: try await saved.end())
-    }
-
-    /// Throws if the last piece follows this backup and is lost. It may have been the only sign of a setback.
-    func checkEnd(after index: BackupIndex, keys: Keyring?) async throws {
-        let saved = try await ChangeArchive(target, keys: keys)
+        let head: ChangePiece? = try await first(of: files, in: saved)
+        let round: ChangeRound? =
+            if let head, head.round.cluster == facts.cluster { await round(after: head) } else { nil }
+        if let head, let round, round.isComplete, round.lossAt <= head.round.lossAt { return nil }
+        // The last piece may have been the only sign of a setback.
         let end: ChangePosition = try await saved.end()
-        guard end.piece > 0, let noted = index.notes?.lastChange, end > noted,
-            case .failure(let file) = try await saved.read(ChangeName(series: end.series, piece: end.piece))
-        else { return }
-        if file.isLost { throw file }
+        if end.piece > 0, let noted = last.notes?.lastChange, end > noted,
+            case .failure(let file) = try await saved.read(ChangeName(series: end.series, piece: end.piece)),
+            file.isLost
+        {
+            verdict.doubt = "\(file)"
+        }
+        guard let head, head.round.cluster == facts.cluster else { return nil }
+        // Pieces from before a known loss prove no new one.
+        let isProven: Bool = try await undone.compare(with: files, since: head.round.lossAt, in: saved, facts)
+        let (open, accepted, rewind): (WallTime, WallTime, WallTime) = try await cluster.lossesFoundAt()
+        let covered: WallTime = known?.lossAt ?? 0
+        let seen: WallTime = max(covered, head.round.lossAt)
+        let isRecorded: Bool = open > seen || accepted > max(covered, head.readAt, last.time)
+        verdict.isUnrecorded = isProven && !isRecorded
+        return isRecorded || rewind > seen || !undone.names.isEmpty ? max(last.number, head.base) : nil
     }
 
     /// A run that has left no notes may have saved a setback unseen. If none has notes, this is the oldest backup.
@@ -86,39 +151,6 @@ public struct SetbackSearch: Sendable {
             return try await cluster.changes(after: head.round.cursor)
         } catch {
             // Nodes of release 0.7 keep no journals, but can be backed up and compared.
-            return nil
-        }
-    }
-
-    private func undone(
-        by files: [ChangeName], since lossAt: WallTime = 0, in saved: ChangeArchive, _ facts: ClusterFacts
-    ) async throws -> Set<String> {
-        guard let slots = SlotCount(facts.slots) else { throw BackupError.invalidAnswer(name: "the slots") }
-        var (changes, names): (RegisterChanges, Set<String>) = (RegisterChanges(), [])
-        for file in files where names.count < Self.accountsMax {
-            guard case .success(let piece) = try await saved.read(file), piece.round.cluster == facts.cluster,
-                piece.round.lossAt >= lossAt
-            else { continue }
-            try changes.add(encoded: piece.round.changes)
-            names.formUnion(Set(changes.names).subtracting(names).sorted().prefix(Self.accountsMax - names.count))
-        }
-        var undone: Set<String> = []
-        for (slot, wholes) in Dictionary(grouping: names.compactMap { Address($0) }, by: { slots.slot(of: $0) }) {
-            // A read goes by the last listing, which must be newer than the changes.
-            _ = try await accounts.list(Int(slot.index))
-            for whole in wholes {
-                guard let bytes = try await read(whole, slot: Int(slot.index)) else { continue }
-                if try changes.isAhead(of: bytes, of: whole) { undone.insert(whole.text) }
-            }
-        }
-        return undone
-    }
-
-    func read(_ whole: Address, slot: Int) async throws -> [UInt8]? {
-        do {
-            return try await accounts.read([whole.text], slot: slot).first?.bytes
-        } catch BackupError.unreadable {
-            // The nodes repair it, or record its loss.
             return nil
         }
     }

@@ -4,6 +4,8 @@ import RoostCore
 public struct Stretch: Sendable {
     /// Its newest backup.
     public let index: BackupIndex
+    /// Whether that backup is known to need a lost pack.
+    public let isDamaged: Bool
     /// How far the changes continue that backup; `nil` if there are none.
     public let savedAt: WallTime?
     /// What has ended it; `nil` for the last one.
@@ -13,7 +15,9 @@ public struct Stretch: Sendable {
     public static func beside(
         _ chosen: BackupIndex, in archive: BackupArchive, with saved: ChangeArchive, until end: WallTime
     ) async throws -> [Stretch] {
-        guard !saved.lengths.isEmpty || chosen.notes?.setback != nil else { return [] }
+        guard
+            !saved.lengths.isEmpty || chosen.notes == nil && chosen.facts.generation > 0 || chosen.notes?.setback != nil
+        else { return [] }
         var backups: [BackupIndex] = []
         for number in archive.numbers.reversed() {
             guard let index = try await archive.indexIfUsable(number) else { continue }
@@ -31,7 +35,10 @@ public struct Stretch: Sendable {
             guard index.number > chosen.number || index.number == setback?.before || replay.savedAt != nil else {
                 continue
             }
-            others.append(Stretch(index: index, savedAt: replay.savedAt.map { min($0, end) }, setback: setback))
+            others.append(
+                Stretch(
+                    index: index, isDamaged: archive.isDamaged(index), savedAt: replay.savedAt.map { min($0, end) },
+                    setback: setback))
         }
         return others
     }

@@ -16,6 +16,8 @@ public struct BackupNotes: Equatable, Sendable {
     var lastChange: ChangePosition?
     /// The cluster's last setback. Only a run that has looked at the changes notes it.
     public internal(set) var setback: Setback?
+    /// Whether the cluster has stored the stamp of this backup.
+    var isStamped: Bool = false
 
     /// Whether the run could not read everything, or met an open loss.
     public var lacksData: Bool { !lacks.isEmpty || lost != nil }
@@ -31,6 +33,7 @@ public struct BackupNotes: Equatable, Sendable {
         lastChange.write(to: &writer)
         writer.write(setback != nil)
         setback?.write(to: &writer)
+        writer.write(isStamped)
     }
 
     /// It leaves further bytes unread, so a later release can append fields.
@@ -44,6 +47,7 @@ public struct BackupNotes: Equatable, Sendable {
         notes.previous = try reader.readWallTime()
         if reader.left > 0 { notes.lastChange = try ChangePosition.read(from: &reader) }
         if reader.left > 0, try reader.readBool() { notes.setback = try Setback.read(from: &reader) }
+        if reader.left > 0 { notes.isStamped = try reader.readBool() }
         return notes
     }
 }

@@ -10,7 +10,7 @@ public struct BackupRun: Sendable {
         public let isDamaged: Bool
         /// How much of its older packs was read again.
         public let recheckedBytes: Int
-        /// `nil` if the deletion has failed or was left out.
+        /// `nil` if the deletion has failed.
         public let pruned: PruneRun.Outcome?
     }
 
@@ -26,7 +26,7 @@ public struct BackupRun: Sendable {
     public var recheckBytes: Int?
     /// The changes in the same place.
     public var changes: (any BackupTarget)?
-    /// Compares the cluster with those changes.
+    /// Compares the cluster with the backups and those changes.
     public var search: SetbackSearch?
 
     let target: any BackupTarget
@@ -71,31 +71,28 @@ public struct BackupRun: Sendable {
         let retention: Retention = catalog.retention.changed(by: change)
         let number: Int = (archive.numbers.first ?? 0) + 1
         // Before the accounts are read, because later changes can hide a setback. A new one can rewind the cluster.
-        var check: OlderCopyCheck?
-        if let search, let last = catalog.newest, last.facts.cluster == facts.cluster {
-            check = OlderCopyCheck(with: last, in: archive, search)
+        let saved: ChangeArchive? = if let changes { try await ChangeArchive(changes, keys: keys) } else { nil }
+        var setback: Setback?
+        if let saved, let verdict = try await search?.record(before: number, in: archive, saved) {
+            setback = verdict.setback
+            if let doubt = verdict.doubt {
+                observer.remark("This run cannot tell whether the cluster has lost changes: see roost losses. \(doubt)")
+            }
         }
-        let found: Setback? = try await check?.run(before: number, facts)
-        let setback: Setback? = try await search?.latest(before: number, in: archive, found: found)
         let present: ClusterFacts = setback?.after == number ? try await cluster.facts() : facts
         var new = BackupIndex(number: number, time: now, facts: present, keep: retention.last, key: keys?.active)
         new.notes = BackupNotes(
             isWithoutMedia: files == nil, weekly: retention.weekly, monthly: retention.monthly,
             previous: catalog.newest?.time ?? 0)
         new.notes?.setback = setback
-        if let changes { new.notes?.lastChange = try await ChangeArchive(changes, keys: keys).end() }
+        new.notes?.lastChange = try await saved?.end()
         let (index, recheckedBytes): (BackupIndex, Int) = try await save(new, in: archive, &catalog)
         catalog.add(index)
         var pruning = PruneRun(target, asking: cluster, observer: observer)
-        (pruning.change, pruning.changes) = (change, changes)
+        (pruning.change, pruning.changes, pruning.search) = (change, changes, search)
         var pruned: PruneRun.Outcome?
-        if let failure = check?.failure {
-            observer.warn(
-                "This run cannot tell whether the cluster has lost changes, and deletes no backup: \(failure)")
-        } else {
-            await observer.tidy {
-                pruned = try await pruning.prune(BackupArchive(target, keys: keys), &catalog, readsNewest: false)
-            }
+        await observer.tidy {
+            pruned = try await pruning.prune(BackupArchive(target, keys: keys), &catalog, readsNewest: false)
         }
         await mend(catalog.halved.filter { pruned?.staying[$0] != nil }, in: archive)
         return Outcome(

@@ -43,7 +43,7 @@ struct BackupWriter {
             }
             index.packs.append(pack)
         }
-        try await noteSetback()
+        try await stamp()
         if case .open(let lost) = await run.cluster.losses() { index.notes?.lost = lost }
         let file: [UInt8] = index.encode()
         let spare: [UInt8] = IndexSpare(index: file, notes: index.notes, key: index.key).encode()
@@ -54,11 +54,17 @@ struct BackupWriter {
         return index
     }
 
-    /// Notes one that has happened during the run.
-    private mutating func noteSetback() async throws {
-        guard index.newSetback == nil else { return }
-        let setback: Setback? = try await run.search?.latest(before: index.number, in: archive)
-        index.notes?.setback = setback
+    /// Later searches end at a stamp. So it first looks for a setback that has happened during the run.
+    private mutating func stamp() async throws {
+        guard let search = run.search, let changes = run.changes else { return }
+        if index.newSetback == nil {
+            let saved = try await ChangeArchive(changes, keys: run.keys)
+            let verdict: SetbackSearch.Verdict = try await search.record(before: index.number, in: archive, saved)
+            index.notes?.setback = verdict.setback
+            guard verdict.failure == nil else { return }
+        }
+        let isStamped: Bool = await search.cluster.stamp(index.number, at: index.time)
+        index.notes?.isStamped = isStamped
     }
 
     private mutating func tableIfWhole(of pack: Pack) async throws -> [PackEntry] {

@@ -14,6 +14,8 @@ public struct PruneRun: Sendable {
         case clockJump
         /// The newest backup is the first after a ``Setback``.
         case setback
+        /// The cluster may be behind the target, and no backup has noted that yet.
+        case unproven
         /// The backup that would stay cannot be read, for this reason.
         case unread(String)
 
@@ -25,6 +27,7 @@ public struct PruneRun: Sendable {
                 "the cluster cannot say whether it has lost data: \(reason)"
             case .clockJump: "the clock seems to have jumped between the last two backups: check it"
             case .setback: "the cluster has lost changes that they may have"
+            case .unproven: "the cluster may lack data that they have: make a backup, then see roost losses"
             case .unread(let reason): "the backup that would stay cannot be read: \(reason)"
             }
         }
@@ -56,6 +59,8 @@ public struct PruneRun: Sendable {
     public var isDryRun: Bool = false
     /// The changes in the same place.
     public var changes: (any BackupTarget)?
+    /// Compares the cluster with the backups and those changes.
+    public var search: SetbackSearch?
 
     private let target: any BackupTarget
     private let cluster: (any BackupCluster)?
@@ -116,7 +121,8 @@ public struct PruneRun: Sendable {
         let retention: Retention = catalog.retention.changed(by: change)
         let all: [Int] = catalog.backups.map(\.number)
         var outcome = Outcome(retention: retention, staying: choice(retention, catalog))
-        if outcome.staying.count < all.count { outcome.hold = await hold(catalog) }
+        let saved: ChangeArchive? = if let changes { try await ChangeArchive(changes, keys: archive.keys) } else { nil }
+        if outcome.staying.count < all.count { outcome.hold = await hold(catalog, in: archive, saved) }
         // The way out of a target that is full and refuses downloads.
         let isBlind: Bool = cluster == nil && only != nil
         var reading = PackReading(archive, observer: observer, pacePercent: 100)
@@ -141,7 +147,7 @@ public struct PruneRun: Sendable {
         outcome.deleted = all.filter { outcome.staying[$0] == nil }.reversed()
         let unused: [FileName] = catalog.unused(archive.lengths.keys, by: Set(outcome.staying.keys))
         outcome.freedBytes = unused.reduce(0) { $0 + (archive.lengths[$1] ?? 0) }
-        await observer.tidy { outcome.freedBytes += try await pruneChanges(archive, staying: outcome.staying) }
+        await observer.tidy { outcome.freedBytes += try await pruneChanges(saved, archive, staying: outcome.staying) }
         guard !isDryRun else { return outcome }
         do {
             try await target.delete(unused)
@@ -155,11 +161,12 @@ public struct PruneRun: Sendable {
     }
 
     /// Deletes the changes that only weekly, monthly or deleted backups need. Returns their length.
-    private func pruneChanges(_ archive: BackupArchive, staying: [Int: Retention.Reason]) async throws -> Int {
-        guard let changes, let oldest = staying.filter({ $0.value != .weekly && $0.value != .monthly }).keys.min()
+    private func pruneChanges(_ saved: ChangeArchive?, _ archive: BackupArchive, staying: [Int: Retention.Reason])
+        async throws -> Int
+    {
+        guard let changes, let saved, !saved.lengths.isEmpty,
+            let oldest = staying.filter({ $0.value != .weekly && $0.value != .monthly }).keys.min()
         else { return 0 }
-        let saved = try await ChangeArchive(changes, keys: nil)
-        guard !saved.lengths.isEmpty else { return 0 }
         let unused: [ChangeName] = saved.names(upTo: try await archive.lastChange(before: oldest))
         for name in unused where !isDryRun {
             try await changes.delete("\(name)")
@@ -175,23 +182,27 @@ public struct PruneRun: Sendable {
             .filter { $0.key != only }
     }
 
-    private func hold(_ catalog: BackupCatalog) async -> Hold? {
+    private func hold(_ catalog: BackupCatalog, in archive: BackupArchive, _ saved: ChangeArchive?) async -> Hold? {
         guard let cluster else { return nil }
         do {
             if let newest = catalog.newest, try await !cluster.facts().continues(newest.facts) {
                 return .unasked("the node belongs to another cluster than these backups")
             }
+            switch await cluster.losses() {
+            case .open: return .openLoss
+            case .unknown(let reason): return .unknownLosses(reason)
+            case .unasked(let reason): return .unasked(reason)
+            case .absent: if catalog.newest?.newSetback != nil { return .setback }
+            }
+            let next: Int = (archive.numbers.first ?? 0) + 1
+            if let saved, let verdict = try await search?.verdict(before: next, in: archive, saved) {
+                if verdict.needsRun { return .unproven }
+                if let failure = verdict.failure { return .unasked(failure) }
+            }
         } catch {
             return .unasked("\(error)")
         }
-        switch await cluster.losses() {
-        case .open: return .openLoss
-        case .unknown(let reason): return .unknownLosses(reason)
-        case .unasked(let reason): return .unasked(reason)
-        case .absent:
-            guard catalog.newest?.newSetback == nil else { return .setback }
-            return Retention.hasJumped(catalog.backups) ? .clockJump : nil
-        }
+        return Retention.hasJumped(catalog.backups) ? .clockJump : nil
     }
 
     /// The backups to read. A nightly run prefers the oldest recent one, which differs least from those that go.

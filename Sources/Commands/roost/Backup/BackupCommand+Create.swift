@@ -113,7 +113,8 @@ extension BackupCommand {
             (run.keys, run.change, run.isFull, run.pacePercent) = (opened.keys, keeping.change, full, percent)
             run.recheckBytes = try recheckBytes()
             run.changes = opened.changes
-            run.search = SetbackSearch(changes: opened.changes, cluster: cluster, accounts: accounts)
+            run.search = SetbackSearch(
+                cluster: ClusterHistory(admin: admin, target: options.fullName), accounts: accounts)
             let outcome: BackupRun.Outcome = try await run.run(now: WallClock.now)
             var report = BackupReport(outcome.index)
             (report.pruned, report.recheckedBytes) = (outcome.pruned.map(PruneReport.init), outcome.recheckedBytes)

@@ -8,7 +8,7 @@ extension BackupCommand {
             discussion: """
                 It first reads the newest whole backups that stay. It exits with 2 if it finds damage, or if a backup \
                 stays that is known to be damaged. It deletes nothing and exits with 1 while the cluster has an open \
-                loss or cannot say whether it has one, and after a jump of the clock.
+                loss or cannot say whether it has one, while it may be behind the target, and after a jump of the clock.
                 """)
 
         @OptionGroup var options: TargetOptions
@@ -46,6 +46,11 @@ extension BackupCommand {
             var run = PruneRun(opened.target, asking: cluster, observer: opened.display)
             (run.keys, run.change, run.only, run.isDryRun) = (opened.keys, keeping.change, number, dryRun)
             run.changes = opened.changes
+            run.search = cluster.map {
+                SetbackSearch(
+                    cluster: ClusterHistory(admin: $0.admin, target: options.fullName),
+                    accounts: ClusterAccounts(admin: $0.admin))
+            }
             let herald = BackupHerald(target: options.fullName, display: opened.display)
             let outcome: PruneRun.Outcome
             do {
@@ -63,6 +68,10 @@ extension BackupCommand {
                 throw BackupDisplay.unusable
             }
             guard let hold = report.hold else { return }
+            if outcome.hold == .unproven, !dryRun {
+                opened.display.warn("The cluster may run on an older copy of its data. A backup checks that.")
+                await herald.tellOfDamage(node)
+            }
             if case .unread = outcome.hold { throw Refused(hold) }
             throw Refused("\(hold)\nTo delete them all the same, add --force.")
         }

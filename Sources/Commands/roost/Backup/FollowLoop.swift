@@ -3,7 +3,6 @@ import RoostAdmin
 import RoostBackup
 import RoostConnection
 import RoostCore
-import RoostNode
 import RoostOverview
 import RoostTransport
 
@@ -28,7 +27,7 @@ struct FollowLoop {
         (self.admin, self.target) = (admin, target)
         follower = Follower(
             backups: opened.target, changes: opened.changes, keys: opened.keys,
-            cluster: ClusterRestoration(admin: admin),
+            cluster: ClusterHistory(admin: admin, target: target),
             accounts: ClusterAccounts(admin: admin))
         follower.pacePercent = pacePercent
     }
@@ -101,44 +100,5 @@ struct FollowLoop {
 
     private mutating func show(_ line: String) {
         if exchange(&lastLine, with: line) != line { Output.warning(line) }
-    }
-}
-
-extension ClusterRestoration: FollowedCluster {
-    func changes(after cursor: [UInt8]) async throws -> ChangeRound {
-        do {
-            return try ChangeRound(decoding: await admin.post("/admin/v1/backup/changes", bytes: cursor))
-        } catch ClientError.refused(_, _, code: "NOT_FOUND", _) {
-            throw Refused("The node's release does not know --follow. Upgrade the nodes first.")
-        }
-    }
-
-    func lastBackupAt() async throws -> WallTime {
-        struct Heard: Decodable {
-            let backup: LastBackup?
-        }
-        return try await admin.get("/admin/v1/overview", as: Heard.self).backup?.atMs ?? 0
-    }
-
-    func recordOlderCopy() async throws {
-        do {
-            try await admin.post("/admin/v1/losses/older-copy", json: [String: String]())
-        } catch ClientError.refused(_, status: 404, _, _) {
-            // Release 0.7 records no losses, and so no backup of it is deleted.
-        }
-    }
-
-    func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime) {
-        // These take nothing that this cluster's registers ever had.
-        let others: Set<String> = ["damagedFile", "incompleteBackup", Loss.lostRegion, Loss.uncheckedRegion]
-        func last(of losses: [Loss]) -> WallTime {
-            losses.filter { !others.contains($0.cause) }.map(\.lastFoundAtMs).max() ?? 0
-        }
-        do {
-            let answer: LossesAnswer = try await admin.get("/admin/v1/losses", as: LossesAnswer.self)
-            return (last(of: answer.losses.filter(\.mayUndoChanges)), last(of: answer.accepted))
-        } catch ClientError.refused(_, status: 404, _, _) {
-            return (0, 0)
-        }
     }
 }

@@ -44,19 +44,18 @@ struct ReplayOptions: ParsableArguments {
 
     /// `nil` unless the target has a backup from the other side of a setback.
     func choice(
-        beside index: BackupIndex, in archive: BackupArchive, _ opened: TargetOptions.Opened
+        beside index: BackupIndex, in archive: BackupArchive, _ saved: ChangeArchive
     ) async throws -> RestoreChoice? {
-        let saved = try await ChangeArchive(opened.changes, keys: opened.keys)
-        return RestoreChoice(
+        RestoreChoice(
             index, beside: try await Stretch.beside(index, in: archive, with: saved, until: end() ?? .highest))
     }
 
     /// Reads the changes, and says how far they reach.
     func changes(
-        after index: BackupIndex, in archive: BackupArchive, _ opened: TargetOptions.Opened, isPartial: Bool
+        after index: BackupIndex, in archive: BackupArchive, _ saved: ChangeArchive, on display: BackupDisplay,
+        isPartial: Bool
     ) async throws -> ChangeReplay? {
         guard !withoutChanges else { return nil }
-        let saved = try await ChangeArchive(opened.changes, keys: opened.keys)
         let replay = try await ChangeReplay(saved, after: index, in: archive, extent: .until(end() ?? .highest))
         let reach: String = (replay.savedAt ?? index.time).utcText
         if let fault = replay.fault {
@@ -68,12 +67,12 @@ struct ReplayOptions: ParsableArguments {
                 Output.warning("To take only the backup, add --without-changes.")
                 throw BackupDisplay.unusable
             }
-            opened.display.warn("\(fault) The restore takes no change from after \(reach).")
+            display.warn("\(fault) The restore takes no change from after \(reach).")
         }
         if let base = replay.laterBase {
-            opened.display.warn("This backup reaches up to \(reach). The newest changes need backup \(base).")
+            display.warn("This backup reaches up to \(reach). The newest changes need backup \(base).")
         }
-        if replay.savedAt != nil { opened.display.say("It is continued by the changes up to \(reach).") }
+        if replay.savedAt != nil { display.say("It is continued by the changes up to \(reach).") }
         return replay
     }
 }

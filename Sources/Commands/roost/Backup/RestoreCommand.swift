@@ -17,7 +17,8 @@ struct RestoreCommand: AsyncParsableCommand {
             whole backup before it writes. If it is interrupted, run it again.
 
             If the newest backup was made after a loss, it warns, and names the last one from before. If no user is \
-            left in it, or if `roost backup --follow` had saved changes before the loss, you must choose with --number.
+            left in it, or if the cluster has lost what an earlier backup or `roost backup --follow` had saved, \
+            you must choose with --number.
 
             To go back on a host that has data, begin with: roost setup --restore --set-aside
 
@@ -62,13 +63,14 @@ struct RestoreCommand: AsyncParsableCommand {
             let report = BackupReport(index)
             opened.display.say("Backup \(report.number) of \(report.shownTime) has \(report.contents).")
             for line in report.reservations { opened.display.say(line) }
-            let choice: RestoreChoice? = try await replaying.choice(beside: index, in: archive, opened)
+            let saved = try await ChangeArchive(opened.changes, keys: opened.keys)
+            let choice: RestoreChoice? = try await replaying.choice(beside: index, in: archive, saved)
             if number == nil { try choice?.refuse() }
             for line in choice?.omissions ?? [] { opened.display.warn(line) }
             let doubt: RestoreDoubt? = await RestoreDoubt(index, in: archive)
             try doubt?.raise(on: opened.display, isChosen: number != nil)
             let replay: ChangeReplay? = try await replaying.changes(
-                after: index, in: archive, opened, isPartial: partial)
+                after: index, in: archive, saved, on: opened.display, isPartial: partial)
             var region: String?
             var loss: String?
             var outcome: RestoreRun.Outcome?

@@ -56,6 +56,8 @@ struct LossesCommand: AsyncParsableCommand {
             Loss.lostRegion: "a region that was unlinked, or restored from an earlier time",
             Loss.uncheckedRegion: "a link or an unlink that is not complete. If it has ended, run it again. "
                 + "After a restore with --alone, run roost reopen --alone",
+            Loss.uncheckedBackup: "a backup cannot tell whether the nodes run on an older copy of their data. "
+                + "If somebody has put one back, run roost losses declare. If not, accept this",
             Loss.lostRecord: "the record of losses is itself damaged or missing",
         ]
 
@@ -88,7 +90,7 @@ struct LossesCommand: AsyncParsableCommand {
         }
 
         private func head(of loss: Loss) -> String {
-            "\(loss.id)  \(loss.foundAtMs.utcText)  \(loss.node) has lost \(loss.summary) "
+            "\(loss.id)  \(loss.foundAtMs.utcText)  \(loss.sentence) "
                 + "(\(Self.causes[loss.cause] ?? loss.cause))."
         }
 
@@ -136,13 +138,16 @@ struct LossesCommand: AsyncParsableCommand {
             guard !chosen.isEmpty else { return print("No open loss is known.") }
             let answer: AcceptedLossesAnswer = try await node.post(
                 "\(LossesCommand.path)/accept", ["ids": chosen], answerSeconds: 600, as: AcceptedLossesAnswer.self)
-            for loss in answer.losses { Output.line("Accepted \(loss.id): \(loss.node) has lost \(loss.summary).") }
+            for loss in answer.losses { Output.line("Accepted \(loss.id): \(loss.sentence).") }
             for name in answer.closedNames {
                 Output.line("\(name) stays taken, because it cannot leave a damaged group: do not release it.")
             }
             for name in answer.unreached { Output.line("\(name) learns of it when it answers again.") }
             guard answer.losses.count == Set(chosen).count else {
                 throw Refused("A loss has changed meanwhile, and was left as it is: see roost losses.")
+            }
+            if known.losses.allSatisfy({ chosen.contains($0.id) }) {
+                print("roost backup now deletes older backups again, also those from before the loss.")
             }
         }
     }

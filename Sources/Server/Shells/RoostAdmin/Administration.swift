@@ -65,6 +65,7 @@ package struct Administration {
             SettingsResources(settings: settings),
             AuditResources(audit: port.audit, store: AuditStore(registers: registers)),
             ReadTokenResources(copy: port.readToken, control: control),
+            BackupStamps(registers: registers, notes: notes),
             OverviewResources(notes: notes, surveyor: surveyor, logger: logger),
             JoinDesk(settings, control: control, logger: logger),
         ])

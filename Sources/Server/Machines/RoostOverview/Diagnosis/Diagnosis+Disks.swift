@@ -82,8 +82,16 @@ extension Diagnosis {
         let losses: [LossNote] = view.losses ?? []
         guard
             let worst = losses.first(where: \.mayUndoChanges) ?? losses.first(where: { !$0.isOnlyFiles })
-                ?? losses.first
-        else { return nil }
+                ?? losses.first(where: { $0.cause != Loss.uncheckedBackup })
+        else {
+            return losses.first.map {
+                Finding(
+                    kind: .dataLost, severity: .warning,
+                    cause: "a backup cannot tell whether the cluster has lost data",
+                    effect: "users may miss data, and no backup is deleted", advice: "see what to do with",
+                    command: "roost losses", since: $0.foundAtMs)
+            }
+        }
         let others: String = losses.count > 1 ? " (one of \(losses.count) losses)" : ""
         return Finding(
             kind: .dataLost, severity: worst.isOnlyFiles ? .warning : .critical,

@@ -3,6 +3,18 @@ import RoostCore
 /// All that one node has found lost for one cause, until an operator accepts it. It is stored and sent as JSON, so
 /// fields are only added, as optionals.
 package struct Loss: Codable, Equatable, Sendable {
+    /// What a cause can take.
+    package enum Reach: Sendable {
+        /// Something that this region's registers have had.
+        case registers
+        /// Other data that this region's backups may have.
+        case otherData
+        /// Only the data of other regions.
+        case otherRegions
+    }
+
+    /// The cause for a backup that cannot tell whether the cluster is behind its target. It only keeps the backups.
+    package static let uncheckedBackup: String = "uncheckedBackup"
     /// The cause of a loss whose own record is gone.
     package static let lostRecord: String = "lostRecord"
     /// The cause for accounts that went with a region. It undoes nothing in the region that records it.
@@ -39,6 +51,17 @@ package struct Loss: Codable, Equatable, Sendable {
     }
 
     package var isOpen: Bool { acceptedAtMs == nil }
+
+    /// Like `n1 has lost 2 files`.
+    package var sentence: String { "\(node) \(cause == Self.uncheckedBackup ? "may have" : "has") lost \(summary)" }
+
+    package var reach: Reach {
+        switch cause {
+        case Self.lostRegion, Self.uncheckedRegion: .otherRegions
+        case "damagedFile", "incompleteBackup", Self.uncheckedBackup: .otherData
+        default: .registers
+        }
+    }
 
     /// Whether a decision that was made in this region may be gone.
     package var mayUndoChanges: Bool { cause != Self.lostRegion && lost.mayUndoChanges }

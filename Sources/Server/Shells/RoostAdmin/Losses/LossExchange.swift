@@ -36,7 +36,7 @@ package actor LossExchange: Service {
     /// When a loss of registers was last found or accepted, as far as this node knows; 0 for never.
     package var registersLostAt: WallTime {
         // An accepted loss no longer says what it has taken.
-        ledger.book.losses.filter { ![Loss.lostRegion, Loss.uncheckedRegion].contains($0.cause) }
+        ledger.book.losses.filter { $0.reach != .otherRegions }
             .compactMap { $0.acceptedAtMs ?? ($0.lost.mayUndoChanges ? $0.lastFoundAtMs : nil) }.max() ?? 0
     }
 

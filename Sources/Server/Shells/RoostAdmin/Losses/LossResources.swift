@@ -5,6 +5,7 @@ import RoostControl
 import RoostCore
 import RoostMembership
 import RoostOverview
+import RoostRing
 import RoostServerCore
 import RoostTransport
 import ServiceLifecycle
@@ -24,6 +25,8 @@ package struct LossesAnswer: Codable, Sendable {
     package let unreadable: [String]
     /// Members whose release records no losses.
     package let outdated: [String]
+    /// When the cluster last rewound, if ever.
+    package let rewoundAtMs: WallTime?
 
     /// Why there may be more losses, in words.
     package var doubts: [String] {
@@ -117,7 +120,8 @@ struct LossResources: AdminFeature, Service {
         return LossesAnswer(
             losses: book.open, accepted: book.accepted.filter { $0.cause != Loss.uncheckedRegion },
             isComplete: (unreached + repairing + unreadable + outdated).isEmpty, unreached: unreached,
-            repairing: repairing, unreadable: unreadable, outdated: outdated)
+            repairing: repairing, unreadable: unreadable, outdated: outdated,
+            rewoundAtMs: await exchange.control.record()?.restoration.flatMap { $0.isRewind ? $0.restoredAt : nil })
     }
 
     private func openLosses() async -> [Loss] {

@@ -13,6 +13,10 @@ struct OlderCopyResource: AdminFeature {
 
     func add(to router: Router<ResourceContext>) {
         router.answer(post: "/admin/v1/losses/older-copy") { (_: [String: String]) in ["id": try await record()] }
+        // A mere doubt must not disturb the users.
+        router.answer(post: "/admin/v1/losses/unchecked-backup") { (_: [String: String]) in
+            ["id": try await exchange.record(LostData(), cause: Loss.uncheckedBackup).id]
+        }
     }
 
     /// The rewind comes first, because no later run asks again once the loss is recorded.

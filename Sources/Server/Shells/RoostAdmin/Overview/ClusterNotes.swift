@@ -10,6 +10,10 @@ actor ClusterNotes {
     private struct BackupRecord: ClusterRecord {
         static let kind: StoredKind = .lastBackup
         let last: LastBackup
+        /// The last report of a release without stamps; `nil` if that is `last`.
+        let unstampedAtMs: WallTime?
+
+        var unstampedAt: WallTime { unstampedAtMs ?? last.atMs }
     }
 
     private struct RunRecord: ClusterRecord {
@@ -50,8 +54,13 @@ actor ClusterNotes {
         }
     }
 
-    func store(_ last: LastBackup) async throws {
-        try await registers.update(BackupRecord.self) { $0 = BackupRecord(last: last) }
+    /// When a release that leaves no stamps has last reported a backup.
+    func unstampedAt() async throws -> WallTime? { try await registers.record(BackupRecord.self)?.unstampedAt }
+
+    func store(_ last: LastBackup, knowsStamps: Bool = false) async throws {
+        try await registers.update(BackupRecord.self) {
+            $0 = BackupRecord(last: last, unstampedAtMs: knowsStamps ? $0?.unstampedAt ?? 0 : nil)
+        }
         (backup, isBackupKnown) = (last, true)
     }
 
@@ -71,7 +80,7 @@ actor ClusterNotes {
         guard let note = stored?.note, report.failure == nil, report.isPruning != true else { return stored?.note }
         var last = LastBackup(atMs: note.atMs)
         (last.target, last.bytes, last.accounts) = (report.target, report.bytes, report.accounts)
-        try await store(last)
+        try await store(last, knowsStamps: true)
         return note
     }
 

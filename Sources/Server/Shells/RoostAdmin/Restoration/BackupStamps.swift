@@ -1,0 +1,77 @@
+import Hummingbird
+import RoostAPI
+import RoostCore
+import RoostRegisters
+
+/// A run leaves a stamp in the cluster after it has read everything. So data with the stamp descends from that backup.
+package struct BackupStamp: Codable, Equatable, Sendable {
+    /// Whether the cluster has a stamp.
+    package struct Answer: Codable, Sendable {
+        /// `nil` if it is too old to be remembered.
+        package var isStored: Bool?
+        /// When a release that leaves no stamps has last reported a backup.
+        package var unstampedAtMs: WallTime?
+        /// A refusal would be repeated, and a backup must not wait for a full disk.
+        package var failure: String?
+    }
+
+    /// A hash of the target's name and the backup's number, which outlast the index.
+    let place: UInt32
+    /// The time of the backup, which outlasts a move of the target; `nil` in a question if the index is lost.
+    let atMs: WallTime?
+
+    package init(target: String, number: Int, at time: WallTime?) {
+        place = SHA256.hash(Array("\(number) \(target)".utf8)).prefix(4).reduce(0) { $0 << 8 | UInt32($1) }
+        atMs = time
+    }
+}
+
+/// The admin resources that store and find stamps.
+struct BackupStamps: AdminFeature {
+    private struct Record: ClusterRecord {
+        static let kind: StoredKind = .lastBackup
+        /// Those of all targets, the oldest first.
+        let stamps: [BackupStamp]
+    }
+
+    private static let key: String = "stamps"
+    /// Hourly runs leave room for a monthly one to another target.
+    private static let countMax: Int = 800
+
+    let registers: any RegisterService
+    let notes: ClusterNotes
+
+    func add(to router: Router<ResourceContext>) {
+        router.answer(post: "/admin/v1/backup/stamp") { (stamp: BackupStamp) in await answer(stamp, by: store) }
+        router.answer(post: "/admin/v1/backup/find-stamp") { (stamp: BackupStamp) in await answer(stamp, by: find) }
+    }
+
+    private func answer(
+        _ stamp: BackupStamp, by work: (BackupStamp) async throws -> BackupStamp.Answer
+    ) async -> BackupStamp.Answer {
+        do {
+            return try await work(stamp)
+        } catch {
+            return BackupStamp.Answer(failure: (error as? Denial)?.text ?? "\(error)")
+        }
+    }
+
+    private func store(_ stamp: BackupStamp) async throws -> BackupStamp.Answer {
+        try await registers.update(Record.self, key: Self.key) { record in
+            let others: [BackupStamp] = record?.stamps.filter { $0 != stamp } ?? []
+            record = Record(stamps: others.suffix(Self.countMax - 1) + [stamp])
+        }
+        return BackupStamp.Answer(isStored: true)
+    }
+
+    private func find(_ stamp: BackupStamp) async throws -> BackupStamp.Answer {
+        let stamps: [BackupStamp] = try await registers.record(Record.self, key: Self.key)?.stamps ?? []
+        if stamps.contains(where: { stamp.atMs == nil ? $0.place == stamp.place : $0.atMs == stamp.atMs }) {
+            return BackupStamp.Answer(isStored: true)
+        }
+        // Stamps come in the order in which the runs have ended, and by the clocks of several hosts.
+        let middle: WallTime? = stamps.count < Self.countMax ? nil : stamps[Self.countMax / 2].atMs
+        let isOld: Bool = (stamp.atMs ?? 0) < (middle ?? 0)
+        return BackupStamp.Answer(isStored: isOld ? nil : false, unstampedAtMs: try await notes.unstampedAt())
+    }
+}
