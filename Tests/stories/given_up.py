@@ -52,8 +52,6 @@ def unlink(model, region):
     for account in model.accounts:
         if account.home == region:
             lose_account(model, account)
-            if account.former_homes:
-                model.stranded[account.name] = region
     lose_files(model, region, since=0)
     model.has_gone_back = True
 
@@ -61,7 +59,6 @@ def unlink(model, region):
 def restore(model, region):
     end_following(model, region)
     backup = model.backups[region]
-    model.stranded = {name: home for name, home in model.stranded.items() if home != region}
     namesakes = backup.namesakes(model)
     # The old mode of sign-up counts, and invitations work again until they expire.
     model.regions[region] = copy.deepcopy(backup.region)

@@ -121,8 +121,6 @@ class Model:
         self.regions = {"europe": Region(name="europe", born=0)}
         self.silent = None
         self.has_gone_back = False
-        # The names that nobody can take, each with the unlinked region that it has moved to.
-        self.stranded = {}
         # The day and the possible regions of each file, by the time of its step, as long as the nodes must have it.
         self.files = {}
         self.day = 0

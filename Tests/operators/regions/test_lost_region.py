@@ -279,8 +279,11 @@ class LostRegion(Globe):
         self.assertEqual(admin(self.europe, "restoration/finish?alone=true", {}), "UNAVAILABLE")
         obstacle.rmdir()
         self.assertIn("lost accounts: bob.", self.operate(self.europe, "reopen", "--alone"))
-        # The next start would wipe a new account with this name.
         self.assertEqual(post(self.europe, "users", name="mover", password=PASSWORD), "NAME_TAKEN")
+        self.operate(self.europe, "user", "release", "mover", "--yes")
+        mover = person(self.europe, "mover")
+        self.restart(self.europe)
+        self.assertEqual(mover.request("GET", "/v1/me")["user"], "mover")
 
     def test_a_lost_name_can_be_freed_after_all_regions_were_restored(self):
         west = found(self.ada, self.bob)
@@ -303,13 +306,102 @@ class LostRegion(Globe):
         person(self.europe, "bob")
         self.assertEqual(self.home(africa, "bob"), "europe")
 
-    def test_who_has_moved_into_an_unlinked_region_leaves_the_groups_too(self):
-        west = found(self.ada, person(self.europe, "mover"))
-        self.operate(self.europe, "user", "move", "mover", "--region", "asia")
+    def restart(self, node):
+        node.kill()
+        node.start()
+        node.wait_until_ready()
+
+    def move(self, region):
+        self.operate(self.europe, "user", "move", "mover", "--region", region)
+
+    def emigrate(self):
+        """Leaves an account, a contact and a waiting message in europe's log."""
+        mover = person(self.europe, "mover")
+        mover.request("PUT", "/v1/contacts/ada", {})
+        say(self.bob, "mover", "for the former one")
+        self.move("asia")
+        return mover
+
+    def expect_no_heritage(self, former, later, *others):
+        say(self.ada, "mover", "for the later one")
+        self.restart(self.europe)
+        if others:
+            wait_until_linked([self.europe, *others])
+        self.assertEqual(later.request("GET", "/v1/contacts")["contacts"], [])
+        self.assertEqual(later.request("GET", "/v1/groups")["groups"], [])
+        self.assertEqual(former.request("GET", "/v1/me"), "UNAUTHENTICATED")
+        with later.session() as socket:
+            self.assertEqual(list(read(socket, "for the later one")), ["for the later one"])
+
+    def add_africa(self):
+        africa = self.enterContext(self.cluster(2)).nodes[0]
+        self.link(self.europe, africa, "africa")
+        wait_until_linked([self.europe, self.asia, africa])
+        return africa
+
+    def test_a_next_holder_who_moves_to_the_former_home_inherits_nothing_from_its_log(self):
+        self.back_up()
+        former = self.emigrate()
+        self.come_back()
+        later = person(self.europe, "mover")
+        self.move("europe")
+        self.expect_no_heritage(former, later, self.asia)
+
+    def test_the_name_of_who_has_moved_into_an_unlinked_region_is_free_once_the_loss_is_accepted(self):
+        former = self.emigrate()
+        west = found(self.ada, former)
         self.give_up()
+        self.assertIn("roost losses", self.operate(self.europe, "user", "release", "mover", "--yes", code=1))
         self.operate(self.europe, "losses", "accept", "--all")
         self.assertEqual(members(self.ada, west), ["ada"])
-        self.assertEqual(post(self.europe, "users", name="mover", password=PASSWORD), "NAME_TAKEN")
+        self.expect_no_heritage(former, person(self.europe, "mover"))
+
+    def test_any_region_releases_a_stranded_name_that_no_loss_lists(self):
+        africa = self.add_africa()
+        former = self.emigrate()
+        for region in "africa", "asia":
+            self.move(region)
+        self.give_up()
+        self.assertEqual(post(africa, "users", name="mover", password=PASSWORD), "NAME_TAKEN")
+        self.operate(africa, "user", "release", "mover", "--yes")
+        self.expect_no_heritage(former, person(self.europe, "mover"), africa)
+
+    def test_a_name_that_has_only_passed_through_an_unlinked_region_is_free_after_its_release(self):
+        africa = self.add_africa()
+        self.emigrate()
+        self.move("africa")
+        self.give_up()
+        self.release(africa, "mover")
+        person(self.europe, "mover")
+        self.assertEqual(self.home(self.europe, "mover"), "africa")
+
+    def test_a_new_region_with_the_namesake_of_a_lost_person_waits_for_the_acceptance(self):
+        west = found(self.ada, self.bob)
+        self.give_up()
+        africa = self.enterContext(self.cluster(2)).nodes[0]
+        namesake = person(africa, "bob")
+        self.assertIn("roost losses in region europe", self.link(self.europe, africa, "africa", code=1))
+        self.operate(self.europe, "losses", "accept", "--all")
+        self.link(self.europe, africa, "africa")
+        wait_until_linked([self.europe, africa])
+        self.assertEqual(namesake.request("GET", f"/v1/groups/{west}"), "UNKNOWN_GROUP")
+
+    def test_a_next_holder_inherits_nothing_if_the_region_with_the_earlier_backup_is_linked_first(self):
+        africa = self.add_africa()
+        east = found(self.bob, person(africa, "sam"))
+        self.bob.request("PUT", "/v1/contacts/sam", {})
+        self.back_up()
+        self.release(africa, "sam")
+        person(africa, "sam")
+        self.operate(africa, "backup", africa.folder / "backups")
+        for node in self.asia, africa:
+            self.restore(node)
+        self.operate(self.europe, "region", "unlink", "asia,africa", "--yes")
+        self.link(self.europe, self.asia, "asia")
+        self.link(self.europe, africa, "africa")
+        wait_until_linked([self.europe, self.asia, africa])
+        self.assertEqual(self.bob.request("GET", "/v1/contacts")["contacts"], [])
+        self.assertEqual(members(self.bob, east), ["bob"])
 
     def test_a_link_drops_nobody_for_a_namesake_unless_it_is_told_to(self):
         west = found(self.ada, self.bob)

@@ -18,7 +18,7 @@ class SignUp(Step):
 
     def allowed(self, model):
         is_free = model.state(self.name) in ("free", "released", "lost")
-        return model.serves(self.region) and is_free and self.name not in model.stranded
+        return model.serves(self.region) and is_free
 
     def home(self, model):
         """A released name begins again in its last home."""
@@ -33,14 +33,26 @@ class SignUp(Step):
         body = {"name": self.name, "password": password(world.model.now)}
         if region.open("invitation"):
             body["invitation"] = world.result(region, "invitation")["code"]
-        # `accept_losses` tries the closed names.
-        if world.model.state(self.name) == "lost" and self.name in world.closed_names():
-            raise Declined
+        is_lost = world.model.state(self.name) == "lost"
+        if is_lost:
+            self.free_lost_name(world)
         if region.is_open or "invitation" in body:
             world.route(site, "POST /v1/users", body).ok()
         else:
             admin_request(site.node, "/admin/v1/users", body)
+        if is_lost and len(world.model.regions) > 1:
+            # The model does not know in which region a lost name begins again.
+            site.operate("user", "move", self.name, "--region", self.region)
         self.start_device(world)
+
+    def free_lost_name(self, world):
+        """One that has moved needs a release. `accept_losses` tries the closed names."""
+        if self.name in world.closed_names():
+            raise Declined
+        result = world.sites[self.region].attempt("user", "release", self.name, "--yes")
+        if "first see roost losses" in result.stderr:
+            raise Declined
+        assert result.returncode == 0 or "nothing to release" in result.stderr, result.stderr
 
     def start_device(self, world):
         device = world.new_device(self.name)
@@ -71,7 +83,10 @@ class GiveBack(SignUp):
     def perform(self, world):
         if self.name not in world.closed_names():
             raise Declined
-        world.sites[self.region].operate("user", "add", self.name, "--password", password(world.model.now))
+        result = world.sites[self.region].attempt("user", "add", self.name, "--password", password(world.model.now))
+        if "until an operator releases it" in result.stderr:
+            raise Declined
+        assert result.returncode == 0, result.stderr
         self.start_device(world)
 
     def note(self, model):

@@ -48,7 +48,7 @@ package struct Administration {
         add([
             AdmissionAdminResources(
                 admission: admission, members: KnownReleases(control: control), directory: accounts.directory,
-                forgetAbroad: regions.forgetAbroad),
+                lost: lostAccounts, forgetAbroad: regions.forgetAbroad),
             RingResources(control: control),
             UpgradeResources(control: control),
             DrainResources(drain: drain, control: control),

@@ -13,9 +13,8 @@ struct AccountCopy: Sendable {
         case write(RestoredData)
     }
 
-    /// Added to each ballot. The target may have the emptied registers of an earlier holder of the name.
-    private static let rounds: UInt64 = 1 << 32
-
+    private let user: Address
+    private let era: HomeEra
     private var cursors: [(owner: NodeID, after: CopyCursor)] = []
     private var registers: [Address: RegisterState] = [:]
     private var items: [CopyItem] = []
@@ -25,7 +24,8 @@ struct AccountCopy: Sendable {
     private var output = RestoredParts()
 
     /// Takes the first pages. `nil` unless a majority has the fence under one ballot: only that can never be undone.
-    init?(firstPages answers: CallResult<GatewayReply.Kind>) {
+    init?(firstPages answers: CallResult<GatewayReply.Kind>, of user: Address, in era: HomeEra) {
+        (self.user, self.era) = (user, era)
         func fence(in answer: GatewayReply.Kind) -> Ballot? {
             guard case .page(let page) = answer, case .register(let key, let state) = page.items.first, key.isRegional
             else { return nil }
@@ -41,7 +41,7 @@ struct AccountCopy: Sendable {
         queueItems()
     }
 
-    func hasAccount(of user: Address) -> Bool { registers[user]?.value.isEmpty == false }
+    var hasAccount: Bool { registers[user]?.value.isEmpty == false }
 
     /// What to do next; `nil` when the new owners have everything.
     var step: Step? {
@@ -84,14 +84,7 @@ struct AccountCopy: Sendable {
     /// The registers come first, once all pages are read: they name the devices that the messages wait for.
     private mutating func queueItems() {
         guard cursors.isEmpty else { return }
-        func raised(_ ballot: Ballot) -> Ballot {
-            guard ballot != .zero else { return ballot }
-            return Ballot(round: min(ballot.round + AccountCopy.rounds, Ballot.roundMax), proposer: ballot.proposer)
-        }
-        for (key, state) in registers.sorted(by: { $0.key < $1.key }) {
-            let (promised, accepted): (Ballot, Ballot) = (raised(state.promised), raised(state.accepted))
-            output.add(.register(key, RegisterState(promised: promised, accepted: accepted, value: state.value)))
-        }
+        for (key, state) in era.arriving(registers, of: user) { output.add(.register(key, state)) }
         for item in exchange(&items, with: []) { output.add(item) }
     }
 

@@ -68,9 +68,9 @@ struct HomeMove: Sendable {
     mutating func ownersAnswered(_ answers: CallResult<GatewayReply.Kind>, now: Instant) -> Action {
         switch step {
         case .exporting(let mark):
-            guard let first = AccountCopy(firstPages: answers) else { return .pause }
+            guard let first = AccountCopy(firstPages: answers, of: user, in: HomeEra(of: mark)) else { return .pause }
             // An empty copy would make a second home.
-            guard first.hasAccount(of: user) else { return giveUp(mark) }
+            guard first.hasAccount else { return giveUp(mark) }
             (copy, step, steps.current) = (first, .announcing(mark), 0)
             return .change(.home(.raise(to: arrival(of: mark))), in: mark.region)
         case .copying(let mark):

@@ -26,13 +26,17 @@ public struct LostNameRelease: Sendable {
     private let groups: GroupAccess
     private let departure: GroupDeparture
     private let members: any MemberReleases
+    private let bringHome: @Sendable (UserName) async throws -> Void
 
     private var access: AccountAccess { groups.accounts }
     private var registers: any RegisterService { groups.registers }
 
-    /// Creates the service.
-    public init(admission: Admission, members: any MemberReleases) {
-        (groups, self.members) = (admission.groups, members)
+    /// Creates the service. `bringHome` lets the first region create the stand-in of a stranded name.
+    public init(
+        admission: Admission, members: any MemberReleases,
+        bringHome: @escaping @Sendable (UserName) async throws -> Void
+    ) {
+        (groups, self.members, self.bringHome) = (admission.groups, members, bringHome)
         departure = GroupDeparture(registers: admission.registers, passwords: admission.random)
     }
 
@@ -41,12 +45,11 @@ public struct LostNameRelease: Sendable {
     @discardableResult
     public func run(_ scope: LostNameSearch.Scope, mentions: [LostNameSearch.Mention]) async throws -> [UserName] {
         let all: [Remains] = remains(of: scope, mentions)
-        let isLost: [Bool] = try await all.mapSideBySide { try await self.isLost($0.name) }
+        let isLost: [Bool] = try await areLost(all, in: scope)
         // Before any change, so that the operator can still give each name back after a refusal.
         if let first = zip(all, isLost).first(where: { $0.1 }) { try await members.allowRelease(of: first.0.name) }
-        let listed = Set<String>(scope.names)
         let fates: [(remains: Remains, fate: Fate)] = try await Array(zip(all, isLost)).mapSideBySide {
-            ($0.0, try await decide($0.0, isLost: $0.1, isListed: listed.contains($0.0.name.text)))
+            ($0.0, try await decide($0.0, isLost: $0.1))
         }
 
         var leaving: [Address: [(name: UserName, fate: Fate)]] = [:]
@@ -65,7 +68,13 @@ public struct LostNameRelease: Sendable {
     public func hasLostNames(_ scope: LostNameSearch.Scope, mentions: [LostNameSearch.Mention]) async throws -> Bool {
         let all: [Remains] = remains(of: scope, mentions)
         guard all.allSatisfy(\.groups.isEmpty) else { return true }
-        return try await all.mapSideBySide { try await self.isLost($0.name) }.contains(true)
+        return try await areLost(all, in: scope).contains(true)
+    }
+
+    /// Whether only this release can free a name: it is stranded, or an earlier attempt has left its stand-in.
+    package func isNeeded(for name: UserName) async throws -> Bool {
+        if let account = try await access.account(named: name) { return account.password == Self.mark }
+        return try await registers.isStranded(name)
     }
 
     /// The names without an account that a group or a person lists.
@@ -82,24 +91,26 @@ public struct LostNameRelease: Sendable {
         return holders.compactMap { text, list in UserName(text).map { Remains(name: $0, holders: list) } }
     }
 
-    private func isLost(_ name: UserName) async throws -> Bool {
-        if let account = try await access.account(named: name) { return account.password == Self.mark }
-        // Whoever has moved to a region that was given up keeps the name, and may come back with its backup.
-        return try await !registers.isStranded(name)
+    private func areLost(_ all: [Remains], in scope: LostNameSearch.Scope) async throws -> [Bool] {
+        let listed = Set<String>(scope.names)
+        return try await all.map(\.name).mapSideBySide { name in
+            if let account = try await access.account(named: name) { return account.password == Self.mark }
+            if listed.contains(name.text) { return true }
+            // Whoever has moved to a region that was given up may come back with its backup.
+            return try await !registers.isStranded(name)
+        }
     }
 
-    private func decide(_ remains: Remains, isLost: Bool, isListed: Bool) async throws -> Fate {
+    private func decide(_ remains: Remains, isLost: Bool) async throws -> Fate {
         if isLost {
+            if try await registers.isStranded(remains.name) { try await bringHome(remains.name) }
             do throws(Denial) {
                 try await access.change(remains.name, .create(Self.standIn(for: remains.name)))
             } catch {
                 guard error == .nameTaken else { throw error }
             }
         }
-        // The name has moved to a region that was given up. Only a loss that lists it gives up its seats.
-        guard let account = try await access.account(named: remains.name) else {
-            return isListed ? .leavesGroups : .stays
-        }
+        guard let account = try await access.account(named: remains.name) else { return .stays }
         guard account.isPerson else { return account.password == Self.mark ? .isReleased : .leavesGroups }
         // The operator has given the name back since the search.
         for group in remains.groups { try await groups.giveBack(group, to: remains.name) }
@@ -140,7 +151,7 @@ public struct LostNameRelease: Sendable {
                 + "name closed")
     }
 
-    private static func standIn(for name: UserName) -> Account {
+    static func standIn(for name: UserName) -> Account {
         var account = Account(name: name, password: mark)
         account.close()
         return account

@@ -33,7 +33,7 @@ public final class LostNameSearch: Sendable {
             return SlotCount(slotCount).map { slots?.contains($0.slot(of: holder).index) == true } == true
         }
 
-        fileprivate func contains(_ name: UserName) -> Bool {
+        package func contains(_ name: UserName) -> Bool {
             // The acceptance erases this list, and no later search may find the name.
             if listed.contains(name.text) { return !exceptions.contains { $0.listed.contains(name.text) } }
             guard !exceptions.contains(where: { $0.contains(name) }) else { return false }
@@ -47,6 +47,8 @@ public final class LostNameSearch: Sendable {
         let name: String
         /// The group or the person that lists it; `nil` for the name's own remains.
         let holder: String?
+
+        package var isOfPerson: Bool { holder.flatMap { UserName($0) } != nil }
     }
 
     /// What consecutive slots have.

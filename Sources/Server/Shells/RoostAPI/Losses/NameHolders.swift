@@ -45,9 +45,9 @@ package struct NameHolders: Sendable {
             .flatMap { $0 }
     }
 
-    /// Compares with another region's holders. `isBehind` says that this one has not heard of it since the backup.
-    package func formers(among holders: [Holder], isBehind: Bool) async throws -> [Former] {
-        try await holders.mapSideBySide { try await former(before: $0, isBehind: isBehind) }.compactMap { $0 }
+    /// Compares with another region's holders. This one may have missed their releases from its backup to `end`.
+    package func formers(among holders: [Holder], missedUntil end: WallTime) async throws -> [Former] {
+        try await holders.mapSideBySide { try await former(before: $0, missedUntil: end) }.compactMap { $0 }
     }
 
     /// Ends their invitations, and notes that the lists mean the present holders from now on.
@@ -79,10 +79,11 @@ package struct NameHolders: Sendable {
         return try await here.account(named: name) != nil
     }
 
-    private func former(before holder: Holder, isBehind: Bool) async throws -> Former? {
+    private func former(before holder: Holder, missedUntil end: WallTime) async throws -> Former? {
         guard let name = UserName(holder.name) else { return nil }
         let noted: WallTime = try await here.registers.releaseTime(at: ReleaseMark.note(of: name)) ?? 0
-        let hasMissedRelease: Bool = isBehind && holder.releasedAt ?? 0 > max(noted, backupAt ?? .highest)
+        let released: WallTime = holder.releasedAt ?? 0
+        let hasMissedRelease: Bool = released > max(noted, backupAt ?? .highest) && released < end
         let isReleaseUndone: Bool = noted > holder.heldAt ?? .highest
         var former = Former(name: holder.name)
         (former.staysContact, former.releasedAt) = (!hasMissedRelease && !isReleaseUndone, holder.releasedAt)

@@ -37,8 +37,9 @@ package struct StaleHomes: Sendable {
         let marks: [HomeMark?] = try await active.mapSideBySide {
             try await registers.pinned(to: $0).homeMark(of: name)
         }
-        // Only the latest mark counts.
-        guard !marks.contains(where: { $0?.version ?? 0 > stale.version || $0?.isUnderWay == true }) else { return }
+        // Only the latest fence counts. The region that had a later one may be gone too.
+        let fences: [HomeMark] = marks.compactMap { $0 }.filter { $0.stage != .here }
+        guard !fences.contains(where: { $0.version > stale.version || $0.isUnderWay }) else { return }
         let last: ClusterID? = zip(active, marks).first { $0.1?.stage == .here }?.0
         guard let home = try await registers.region(of: Address(name)) ?? last ?? successors[stale.region] else {
             return

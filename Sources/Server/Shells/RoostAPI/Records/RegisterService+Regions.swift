@@ -31,15 +31,24 @@ extension RegisterService {
         try await homeMark(of: name)?.stage ?? .here != .here
     }
 
-    /// Whether the name's last move led into or out of a region that was given up. Its fence then stays, because the
-    /// logs may still have the account.
-    func isStranded(_ name: UserName) async throws(Denial) -> Bool {
+    /// The marks of all regions.
+    func homeMarks(of name: UserName) async throws(Denial) -> [HomeMark] {
         var marks: [HomeMark] = []
         for region in everywhere { if let mark = try await region.homeMark(of: name) { marks.append(mark) } }
-        guard let last = marks.max(by: { $0.precedes($1) }), [.gone, .arriving].contains(last.stage),
-            !marks.contains(where: { $0.stage == .here && $0.version == last.version })
-        else { return false }
-        return last.region != ownRegion && !otherRegions.contains(last.region)
+        return marks
+    }
+
+    /// The region that the latest fence names, if it was given up.
+    func lostHome(among marks: [HomeMark]) -> ClusterID? {
+        guard let last = marks.filter({ $0.stage != .here }).max(by: { $0.precedes($1) }),
+            [.gone, .arriving].contains(last.stage), last.region != ownRegion, !otherRegions.contains(last.region)
+        else { return nil }
+        return last.region
+    }
+
+    /// Whether no region may create the name, because its last home was given up.
+    func isStranded(_ name: UserName) async throws(Denial) -> Bool {
+        lostHome(among: try await homeMarks(of: name)) != nil
     }
 
     /// The registers of this region.

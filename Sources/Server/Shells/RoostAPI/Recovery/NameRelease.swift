@@ -35,9 +35,7 @@ package struct NameRelease: Sendable {
             case .markReleased:
                 let now: WallTime = WallClock.now
                 try await write(ReleaseMark(time: now).encode(), to: user.part(kind))
-                for region in access.registers.everywhere where !access.registers.otherRegions.isEmpty {
-                    try await region.raiseReleaseTime(at: ReleaseMark.note(of: name), to: now)
-                }
+                try await access.registers.noteRelease(of: name, at: now)
             case .makeStranger:
                 knew += try await everybody.mapSideBySide { try await makeStranger(to: $0) }.count { $0 }
             case .endInvitations:
@@ -91,6 +89,13 @@ extension RegisterService {
     /// Sets a release mark, unless it is later already.
     package func raiseReleaseTime(at mark: Address, to time: WallTime) async throws {
         _ = try await update(mark) { ReleaseMark(stored: $0)?.time ?? 0 < time ? ReleaseMark(time: time).encode() : $0 }
+    }
+
+    /// Tells each region that its lists mean the holder after this time.
+    func noteRelease(of name: UserName, at time: WallTime) async throws {
+        for region in everywhere where !otherRegions.isEmpty {
+            try await region.raiseReleaseTime(at: ReleaseMark.note(of: name), to: time)
+        }
     }
 
     /// Removes a name that another region releases from these people's contacts, and ends its invitations here.

@@ -160,14 +160,24 @@ public struct Admission: Sendable {
             guard error == .nameTaken, try await access.account(named: account.name)?.password == account.password
             else { throw error }
         }
-        if let released {
-            do {
-                // The former holder may have lived in another region, and an earlier one in this.
-                try await registers.raiseReleaseTime(at: Address(account.name).part(.released), to: released)
-            } catch {
-                // The account exists, so the sign-up has succeeded.
+        do {
+            // The former holder may have lived in another region, and an earlier one in this.
+            if let time = try await noteLossOfMover(account.name, after: released) ?? released {
+                try await registers.raiseReleaseTime(at: Address(account.name).part(.released), to: time)
             }
+        } catch {
+            // The account exists, so the sign-up has succeeded.
         }
         await onCreated(account.name)
+    }
+
+    /// A restore frees the name of somebody who had moved in since the backup, but the former home's logs may still have
+    /// the mailbox. So it counts as a release, unless the operator gives the name back. Returns its time.
+    private func noteLossOfMover(_ name: UserName, after released: WallTime?) async throws -> WallTime? {
+        guard !registers.otherRegions.isEmpty, try await registers.home(of: Address(name)).homeMark(of: name) != nil,
+            let restored = await registers.restoreTime(of: name), restored > released ?? 0, await !isLost(name)
+        else { return nil }
+        try await registers.noteRelease(of: name, at: restored)
+        return restored
     }
 }

@@ -19,6 +19,13 @@ extension Denial {
         Denial(.conflict, "OTHER_REGION", "\(name) is at home in region \(region.name): run the command there")
     }
 
+    static func lost(_ name: UserName, of home: Region, in region: Region) -> Denial {
+        Denial(
+            .conflict, "NAMES_IN_BOTH",
+            "\(name) of region \(home.name) could inherit the groups and contacts of a lost namesake: first see"
+                + " roost losses in region \(region.name), and restore or accept them")
+    }
+
     /// Any error as a denial for operators. One for clients keeps only its text, and counts as temporary.
     package init(any error: any Error) {
         self =

@@ -45,8 +45,11 @@ struct HolderSettlement: Sendable {
         }
         calls.answer(Self.taken) { [self] in try await names().taken(among: $0) }
         calls.answer(Self.compare) { [self] theirs in
-            let isKnown: Bool = try await control.ring().regions.contains { "\($0.origin)" == theirs.origin }
-            return try await names().formers(among: theirs.holders, isBehind: !isKnown)
+            let record: EpochRecord = try await control.ring()
+            // It may know their home only as unlinked, if that was lost too.
+            let isKnown: Bool = record.regions.contains { "\($0.origin)" == theirs.origin }
+            let end: WallTime = isKnown ? record.restoration?.restoredAt ?? 0 : .highest
+            return try await names().formers(among: theirs.holders, missedUntil: end)
         }
         calls.answer(Self.remove) { [self] in try await carryOut($0) }
     }

@@ -20,6 +20,8 @@ struct RegionDesk: AdminFeature, Service {
     struct Readiness: Codable, Sendable {
         /// `nil` in release 0.7.
         let findsLostNames: Bool?
+        /// The names that its open losses keep closed.
+        let closed: LostNameSearch.Scope?
     }
 
     struct Forgetting: Codable, Sendable {
@@ -58,7 +60,8 @@ struct RegionDesk: AdminFeature, Service {
         calls.answer(Self.describe) { _ in try await facts() }
         calls.answer(Self.check) { _ in
             try await check()
-            return Readiness(findsLostNames: await restoration.loss.isAble)
+            return Readiness(
+                findsLostNames: await restoration.loss.isAble, closed: try await restoration.loss.closedScope())
         }
         calls.answer(Self.reach) { await failures(among: $0.entries) }
         calls.answer(Self.users) { try await restoration.accounts.page(at: $0) }

@@ -210,9 +210,16 @@ struct RegionLinker: Sendable {
             dropsHandles: link.isRestored || request?.dropHandles == true)
         for region in [link.new] + link.list.active.filter({ $0.id != link.new.id }) {
             var (next, count): (Int?, Int) = (0, 0)
+            let closed: [(region: Region, names: LostNameSearch.Scope)] = try await closedNames(
+                facing: region, in: link)
             while let cursor = next {
                 let page: AccountDirectory.Page = try await calls.ask(region, RegionDesk.users, cursor)
                 for account in page.users { comparison.add(account, of: region, isNew: region.id == link.new.id) }
+                for (other, names) in closed {
+                    if let name = page.names.first(where: names.contains) {
+                        throw Denial.lost(name, of: region, in: other)
+                    }
+                }
                 (next, count) = (page.next, count + page.users.count)
             }
             if let place = link.list.firstIndex(where: { $0.id == region.id }) {
@@ -226,6 +233,16 @@ struct RegionLinker: Sendable {
         }
         answer.conflicts = conflicts
         return answer
+    }
+
+    /// The names that losses keep closed on the other side of a new region's link. A restored one brings them back.
+    private func closedNames(facing region: Region, in link: Link) async throws -> [(Region, LostNameSearch.Scope)] {
+        guard link.isApart, !link.isRestored, !link.hasBegun else { return [] }
+        var closed: [(Region, LostNameSearch.Scope)] = []
+        for other in link.list.active where (other.id == link.new.id) != (region.id == link.new.id) {
+            if let names = try await calls.ask(other, RegionDesk.check, ()).closed { closed.append((other, names)) }
+        }
+        return closed
     }
 
     /// A user who moves between linked regions can be in both lists. Both then have a mark.

@@ -80,7 +80,13 @@ struct RegionLoss: Sendable {
         }
     }
 
-    private func findsLostNames(_ region: Region) async throws -> Bool {
+    /// The names that this region's losses keep closed, apart from the one of an interrupted link.
+    func closedScope() async throws -> LostNameSearch.Scope? {
+        try await accounts.scope(of: await exchange.openLosses().filter { $0.cause != Loss.uncheckedRegion })
+    }
+
+    /// Whether a region's nodes are newer than release 0.7.
+    func findsLostNames(_ region: Region) async throws -> Bool {
         try await calls.ask(region, RegionDesk.check, ()).findsLostNames == true
     }
 

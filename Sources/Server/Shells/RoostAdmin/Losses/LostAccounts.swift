@@ -14,6 +14,7 @@ struct LostAccounts: Sendable {
 
     private static let topic = Topic<Question, LostNameSearch.Page>(
         "lost-accounts", .json, .json, timeout: .seconds(120))
+    private static let stranded = Topic<String, Void>("stranded-name", .json, .emptyObject, timeout: .seconds(60))
 
     let admission: Admission
     private let mailboxes: any MailboxService
@@ -22,10 +23,31 @@ struct LostAccounts: Sendable {
     init(admission: Admission, mailboxes: any MailboxService, control: any NodeControl) {
         (self.admission, self.mailboxes, self.control) = (admission, mailboxes, control)
         control.regionCalls.answer(Self.topic) { [self] in try await search(for: $0.scope).page(at: $0.cursor) }
+        control.regionCalls.answer(Self.stranded) { [self] in try await bringHere($0) }
     }
 
     private var release: LostNameRelease {
-        LostNameRelease(admission: admission, members: KnownReleases(control: control))
+        LostNameRelease(admission: admission, members: KnownReleases(control: control)) { name in
+            guard let first = try await control.ring().regions.active.first else {
+                return try await bringHere(name.text)
+            }
+            try await control.regionCalls.ask(first, Self.stranded, name.text)
+        }
+    }
+
+    /// Whether the name's last home was given up, and ``free(_:)`` has not come to its end.
+    func isStranded(_ name: UserName) async throws -> Bool { try await release.isNeeded(for: name) }
+
+    /// Releases a stranded name. Returns how many people listed it.
+    func free(_ name: UserName) async throws -> Int {
+        let scope = LostNameSearch.Scope(names: [name.text], slots: [], of: try await control.ring().slotCount)
+        return try await Task.detached {
+            let found: [LostNameSearch.Mention] = try await mentions(in: scope)
+            guard try await release.run(scope, mentions: found).isEmpty else {
+                throw Denial(.conflict, .nameTaken, "\(name) cannot leave a damaged group, and stays taken")
+            }
+            return found.count(where: \.isOfPerson)
+        }.value
     }
 
     /// Whether these losses have taken an account that something still names.
@@ -57,7 +79,15 @@ struct LostAccounts: Sendable {
         }
     }
 
-    private func scope(of losses: [Loss]) async throws -> LostNameSearch.Scope? {
+    private func bringHere(_ text: String) async throws {
+        guard let name = UserName(text) else { throw UserAdminResources.badName }
+        let record: EpochRecord = try await control.ring()
+        try await StrandedName(name, registers: control.registers, mailboxes: mailboxes)
+            .bring(into: record.clusterID, at: record.slotCount.slot(of: Address(name)))
+    }
+
+    /// The names that these losses keep closed.
+    func scope(of losses: [Loss]) async throws -> LostNameSearch.Scope? {
         let lost: [LostData] = losses.map(\.lost).filter(\.mayUndoChanges)
         guard !lost.isEmpty else { return nil }
         let count: SlotCount = try await control.ring().slotCount

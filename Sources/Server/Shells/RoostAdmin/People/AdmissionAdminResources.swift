@@ -8,6 +8,7 @@ struct AdmissionAdminResources: AdminFeature {
     let admission: Admission
     let members: any MemberReleases
     let directory: AccountDirectory
+    let lost: LostAccounts
     /// Takes a name out of the contacts in other regions, and counts them.
     let forgetAbroad: @Sendable (UserName) async throws -> Int
 
@@ -76,7 +77,8 @@ struct AdmissionAdminResources: AdminFeature {
     private func release(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let name: UserName = try context.userName()
         let release = NameRelease(name: name, access: admission.access)
-        try await release.check()
+        let isStranded: Bool = try await lost.isStranded(name)
+        if !isStranded { try await release.check() }
         guard await !admission.hasOpenLoss(), await !admission.isLost(name) else {
             throw Denial(
                 .conflict, .nameTaken,
@@ -84,7 +86,8 @@ struct AdmissionAdminResources: AdminFeature {
             )
         }
         try await members.allowRelease(of: name)
-        let count: Int = try await forgetAbroad(name) + release.run(among: try await directory.names())
+        let count: Int =
+            try await isStranded ? lost.free(name) : forgetAbroad(name) + release.run(among: directory.names())
         return try .uncached(Released(user: name.text, formerContacts: count), request, context)
     }
 }

@@ -31,9 +31,10 @@ struct LostNameTests {
         let json = Data(#"[{"name": "bob", "holder": "alice"}]"#.utf8)
         let admission = Admission(
             registers: registers, passwords: QuickPasswords(), limits: RequestLimits(RequestRates()))
-        try await LostNameRelease(admission: admission, members: Members()).run(
-            LostNameSearch.Scope(names: [], slots: nil, of: .standard),
-            mentions: try JSONDecoder().decode([LostNameSearch.Mention].self, from: json))
+        try await LostNameRelease(admission: admission, members: Members()) { Issue.record("\($0) is not stranded") }
+            .run(
+                LostNameSearch.Scope(names: [], slots: nil, of: .standard),
+                mentions: try JSONDecoder().decode([LostNameSearch.Mention].self, from: json))
     }
 
     private func knowsSomebody(_ user: UserName) async throws -> Bool {
