@@ -171,7 +171,7 @@ public struct Admission: Sendable {
         await onCreated(account.name)
     }
 
-    /// A restore frees the name of somebody who had moved in since the backup, but the former home's logs may still have
+    /// A restore frees the name of somebody who had moved in since the backup, but the former home's logs may have
     /// the mailbox. So it counts as a release, unless the operator gives the name back. Returns its time.
     private func noteLossOfMover(_ name: UserName, after released: WallTime?) async throws -> WallTime? {
         guard !registers.otherRegions.isEmpty, try await registers.home(of: Address(name)).homeMark(of: name) != nil,
