@@ -21,6 +21,8 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
     public var lateLink: Int = 0
     /// Whether all regions are cut off after the faults, and must go on for their own people.
     public var isolation: Int = 0
+    /// How many messages each group gets during that cut, between crashes and changes of its members.
+    public var backlog: Int = 0
     /// Nodes that wait to be added.
     public var spares = 0
     /// Slots of the ring, a power of two. With few slots, each move affects pending messages.
@@ -269,7 +271,7 @@ extension SimulationOptions {
         ("cache", \.cacheAccounts), ("idle-ms", \.idleMilliseconds), ("inside-bytes", \.insideBytes),
         ("absences", \.absences), ("upgrade", \.upgrade), ("plain-gossip", \.plainGossip),
         ("regions", \.regions), ("region-delay-ms", \.regionDelayMilliseconds), ("region-cuts", \.regionCuts),
-        ("home-moves", \.homeMoves), ("late-link", \.lateLink), ("isolation", \.isolation),
+        ("home-moves", \.homeMoves), ("late-link", \.lateLink), ("isolation", \.isolation), ("backlog", \.backlog),
     ]
 
     /// One line with all options that differ from a run without faults, as `name=number`.

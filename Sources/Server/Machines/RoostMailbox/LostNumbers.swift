@@ -53,6 +53,8 @@ extension InboundStream {
 
     /// The missing numbers below and between the pending messages, ascending.
     var gaps: [LostNumbers] {
+        // A group's backlog has only the numbers that somebody has missed.
+        guard sender.kind != .part else { return [] }
         var gaps: [LostNumbers] = []
         var next = max(goneUpTo, fullyAckedUpTo).next
         for message in pending where message.number >= next {

@@ -20,6 +20,8 @@ extension Mailbox {
         let waiting = people.total
         // Usually less is waiting than any single share allows.
         guard !waiting.isBelow(limits.stranger), !key.isCopy else { return .append }
+        // A group's backlog has no share. It fills the mailbox, and then still takes what was `sent`.
+        if sender.kind == .part { return waiting.isBelow(limits.whole + limits.whole) ? .append : .mailboxFull }
         let isStranger = isStranger(sender)
         guard people.volume(of: sender).isBelow(isStranger ? limits.stranger : limits.contact) else {
             return .shareFull

@@ -38,12 +38,24 @@ extension AccountTable {
         return order(of: group).map { !$0.window.isEmpty } ?? false
     }
 
+    /// Whether a group's mailbox keeps numbers for members who were cut off.
+    func hasBacklog(_ group: Address) -> Bool {
+        let key: StreamKey = .ofBacklog(of: group)
+        return stream(key, of: group).map { $0.top > $0.watermark(of: key.device) } ?? false
+    }
+
+    /// Changes whenever a sequencer closes numbers or works on the backlog.
+    func generation(of group: Address) -> UInt64 {
+        let ofOrder: UInt64 = order(of: group)?.generation ?? 0
+        return hasBacklog(group) ? ofOrder &+ (register(group.part(.backlog))?.durable.accepted.round ?? 0) : ofOrder
+    }
+
     /// Messages from non-members in group mailboxes. They are never delivered.
     var strayMessages: Int {
         groups.reduce(0) { count, group in
             guard let list = self.list(of: group), let mailbox = self[group]?.mailbox else { return count }
             let strays = mailbox.streams.values.filter { stream in
-                !list.members.contains { $0.address == stream.sender }
+                stream.sender.kind != .part && !list.members.contains { $0.address == stream.sender }
             }
             return count + strays.reduce(0) { $0 + $1.pending.count }
         }
@@ -57,12 +69,19 @@ extension AccountTable {
 
     /// The waiting messages. Streams without any are only included if the sequencer asks for them. To know
     /// that a message is finished, the answer of one owner is enough, and a majority contains an owner that knows.
-    /// Lost numbers count as finished.
+    /// Lost numbers count as finished. Of the backlog, only the first number is reported.
     func waiting(for collect: ReplicaRequest.Collect, withUnlogged: Bool = false) -> [GatewayReply.Waiting] {
         var reported: [GatewayReply.Waiting] = []
         if let mailbox = self[collect.group]?.mailbox, let id = collect.group.group?.asDevice {
             let asked = Set(collect.keys)
-            for (key, stream) in mailbox.streams.elements where !stream.pending.isEmpty || asked.contains(key) {
+            for (key, stream) in mailbox.streams.elements {
+                if key.device == id, hasBacklog(collect.group) {
+                    let first: [StreamNumber] = stream.pending.prefix(1).map(\.number)
+                    reported.append(
+                        .init(key: key, author: stream.sender, watermark: stream.watermark(of: id), numbers: first))
+                    continue
+                }
+                guard !stream.pending.isEmpty || asked.contains(key) else { continue }
                 reported.append(
                     .init(
                         key: key, author: stream.sender, watermark: stream.lastLost(after: stream.watermark(of: id)),

@@ -9,10 +9,16 @@ import RoostServerCore
 
 /// Groups on the replica side: the group mailboxes that this replica holds.
 extension ReplicaMachine {
-    /// The generation of a group's sequence on this disk. It shows whether a sequencer makes progress.
-    func generation(of group: Address) -> UInt64 { accounts.order(of: group)?.generation ?? 0 }
+    /// Shows whether a sequencer makes progress.
+    func generation(of group: Address) -> UInt64 { accounts.generation(of: group) }
 
-    func hasPendingWork(_ group: Address) -> Bool { accounts.hasPendingWork(group, rewind: ring?.rewind) }
+    func hasPendingWork(_ group: Address) -> Bool {
+        accounts.hasPendingWork(group, rewind: ring?.rewind) || accounts.hasBacklog(group)
+    }
+
+    func hasOnlyBacklog(_ group: Address) -> Bool {
+        accounts.hasBacklog(group) && !accounts.hasPendingWork(group, rewind: ring?.rewind)
+    }
 
     /// Queues all groups with pending work. Needed at startup and when owners or links change.
     mutating func noteUnsequencedGroups() {

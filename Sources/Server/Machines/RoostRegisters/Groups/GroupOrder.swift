@@ -19,6 +19,11 @@ public struct GroupOrder: Equatable, Sendable {
         public var item: Item
         /// The version of the member list at this point. It decides who receives the item.
         public var version: GroupVersion
+
+        /// Makes an entry.
+        public init(number: StreamNumber, item: Item, version: GroupVersion) {
+            (self.number, self.item, self.version) = (number, item, version)
+        }
     }
 
     /// A change of the member list with its number in the sequence.
@@ -61,6 +66,11 @@ public struct GroupOrder: Equatable, Sendable {
 
     /// Whether the window contains this item.
     public func holds(_ item: Item) -> Bool { window.contains { $0.item == item } }
+
+    /// The number of a membership's first event. A change that is not published yet still has it in the window.
+    public func firstNumber(of member: Group.Member) -> StreamNumber {
+        member.firstNumber > 0 ? member.firstNumber : window.first { $0.item == .change(member.since) }?.number ?? 1
+    }
 
     /// The highest number of a stream in the window; 0 if there is none.
     public func top(of key: StreamKey) -> StreamNumber {

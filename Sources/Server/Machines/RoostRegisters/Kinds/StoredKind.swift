@@ -7,6 +7,7 @@ import RoostServerCore
 /// The raw value of a part or a record is its stored name: 1 to 16 characters of `a-z`.
 public enum StoredKind: String, CaseIterable, Sendable {
     case account, handle, group, mailbox, file, avatar, fileCopy = "copy", listedName
+    case backlog
     case order, groups, people, keys, chainPage, quotas, push, backup, created, released, withheld, home, firstHome
     case invitation, invitations, reset, signOn = "signon", signOnUser = "signonuser", reports, audit
     case groupSettings = "groupsettings", signUp = "signup", readToken = "readtoken", regionNote = "regionnote"
@@ -60,6 +61,10 @@ public enum StoredKind: String, CaseIterable, Sendable {
                 .ofGroup, check: GroupOrder.self, deletion: .keep, release: .keep, move: .follow,
                 backup: .withoutChanges,
                 restore: .resume)
+        case .backlog:
+            Rules(
+                .ofGroup, check: GroupBacklog.self, deletion: .keep, release: .keep, move: .follow,
+                backup: .withoutChanges, restore: .copy)
         case .groups:
             Rules(
                 .ofUser, check: JoinedGroups.self, deletion: .leaveGroups, release: .empty, move: .follow,

@@ -60,6 +60,8 @@ struct GroupListAnswer: ResponseEncodable {
     }
 
     let groups: [Entry]
+    /// The groups that could not be read. Only a partial list has this.
+    let unreachable: [String]?
 }
 
 /// What the holder of a link learns before joining.

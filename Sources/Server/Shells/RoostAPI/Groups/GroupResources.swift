@@ -59,20 +59,32 @@ struct GroupResources: ClientFeature {
         // Each group costs two requests to owners.
         try access.accounts.limits.take(.mailbox, .account(caller.name))
         let user: UserName = caller.name
-        let entries: [GroupListAnswer.Entry?] = try await access.accounts.joined(by: user).entries.mapSideBySide {
-            entry -> GroupListAnswer.Entry? in
-            let address = Address(group: entry.group)
-            guard let group = try await access.group(address), let member = group.member(Address(user)) else {
-                if entry.notedAt + GroupResources.pendingTimeMax < ExpiryClock.now {
-                    try await access.change(user, .remove(entry))
+        // Only on request: other clients would take a missing group for one that they have left.
+        let mayBePartial: Bool = request.uri.queryParameters["partial"] == "true"
+        let found: [(entry: GroupListAnswer.Entry?, unreachable: String?)] =
+            try await access.accounts.joined(by: user).entries.mapSideBySide { joined in
+                do {
+                    return (try await listEntry(joined, of: user), nil)
+                } catch let denial as Denial where mayBePartial && denial == .unavailable {
+                    return (nil, Address(group: joined.group).text)
                 }
-                return nil
             }
-            return GroupListAnswer.Entry(
-                group: address.text, name: group.name.text, avatar: group.avatar.text, admin: member.isAdmin,
-                members: group.count, writers: try await access.settings(of: address).writers(in: group))
+        return try GroupListAnswer(
+            groups: found.compactMap(\.entry), unreachable: mayBePartial ? found.compactMap(\.unreachable) : nil
+        ).response(from: request, context: context)
+    }
+
+    private func listEntry(_ entry: JoinedGroups.Entry, of user: UserName) async throws -> GroupListAnswer.Entry? {
+        let address = Address(group: entry.group)
+        guard let group = try await access.group(address), let member = group.member(Address(user)) else {
+            if entry.notedAt + GroupResources.pendingTimeMax < ExpiryClock.now {
+                try await access.change(user, .remove(entry))
+            }
+            return nil
         }
-        return try GroupListAnswer(groups: entries.compactMap(\.self)).response(from: request, context: context)
+        return GroupListAnswer.Entry(
+            group: address.text, name: group.name.text, avatar: group.avatar.text, admin: member.isAdmin,
+            members: group.count, writers: try await access.settings(of: address).writers(in: group))
     }
 
     /// `GET /v1/groups/{group}`

@@ -39,6 +39,7 @@ package struct FormerHolders: Sendable {
         let here: any RegisterService = groups.registers.local
         let stored: [UInt8] = try await here.perform(.read(address)).value()
         guard var group = Group(stored: stored) else { return }
+        try await here.dropBacklog(of: address, for: members)
         let leaving: [UserName] = group.presentMembers.map(\.address).filter(members.contains).compactMap(\.user)
         if isClosed, !leaving.isEmpty {
             // A departure would deliver the group's events and waiting messages to the name.

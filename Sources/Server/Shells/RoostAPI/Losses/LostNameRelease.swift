@@ -130,7 +130,7 @@ public struct LostNameRelease: Sendable {
     private func awaitDeliveries(of group: Address, to name: UserName) async throws {
         for pause in Self.deliveryPauses {
             guard try await groups.group(group)?.members.contains(where: { $0.address.user == name }) == true else {
-                return
+                return try await registers.dropBacklog(of: group, for: [Address(name)])
             }
             try await Task.sleep(for: .milliseconds(pause))
         }

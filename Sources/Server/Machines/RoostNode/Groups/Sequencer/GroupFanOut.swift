@@ -32,13 +32,10 @@ struct GroupFanOut: Sendable {
         var bySlot: OrderedDictionary<Slot, [FanOut.Recipient]> = [:]
         for member in audience {
             let slot = ring.slot(of: member.address)
-            // A change that is not published yet still has its number in the window.
-            let made = order.window.first { $0.item == .change(member.since) }?.number
-            let first = member.firstNumber == 0 ? made ?? 1 : member.firstNumber
             bySlot[slot, default: []].append(
                 .init(
                     slot: slot, version: ring.version(of: slot), member: member.address, since: member.since,
-                    floor: first.previous))
+                    floor: order.firstNumber(of: member).previous))
         }
         places = bySlot.map { slot, recipients in
             Place(slot: slot, version: ring.version(of: slot), owners: ring.owners(of: slot), recipients: recipients)

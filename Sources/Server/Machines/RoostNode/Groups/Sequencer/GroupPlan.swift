@@ -95,6 +95,8 @@ struct GroupPlan: Equatable, Sendable {
     private static func stream(
         _ key: StreamKey, _ waiting: Waiting, order: GroupOrder, isAsked: Bool, owners: Owners
     ) -> Stream? {
+        // The backlog's messages have their numbers.
+        guard waiting.author.kind != .part else { return nil }
         var stream = Stream(key: key, author: waiting.author)
         var done = max(waiting.watermark, order.top(of: key))
         for held in waiting.held where held.number > done {

@@ -7,7 +7,7 @@ import RoostRing
 /// The second half of a round: sending numbered items to the mailboxes, and removing them from the sequence.
 extension GroupRound {
     /// How many numbers one round handles. Bounds the bodies in memory.
-    private static let chunkMax = 64
+    static let chunkMax = 64
     /// How long delivered numbers may stay in the window, so that several rounds share the two syncs of closing. The
     /// other owners take over if nothing is closed for twice as long.
     private static let closeDelay = TimeSpan.milliseconds(700)
@@ -18,7 +18,7 @@ extension GroupRound {
     struct Delivery: Sendable {
         /// Whether the numbers must leave the window in this round.
         var closes = false
-        /// The numbers that this round handles: the first ones of the window that are not delivered.
+        /// The numbers that this round handles: the first ones of the window that are not delivered, or of the backlog.
         var chunk: [GroupOrder.Assignment] = []
         /// Another sequencer has delivered and finished everything up to this number.
         var publishedNumber: StreamNumber = 0
@@ -32,6 +32,8 @@ extension GroupRound {
         /// Members whose homes are being searched, and those that no region has.
         var sought: Set<Address> = []
         var vanished: Set<Address> = []
+        /// `nil` unless members are cut off or behind.
+        var backlog: BacklogDraft?
         /// The numbers of the chunk that wait for a later portion.
         var unsent: ArraySlice<GroupOrder.Assignment> = []
         /// Finished streams that some owner does not know to be finished.
@@ -45,11 +47,16 @@ extension GroupRound {
         max(delivery.chunk.last?.number ?? 0, delivery.publishedNumber, progress.storedUpTo)
     }
 
-    /// Whether the window may have numbers that this round has not delivered.
-    var hasMore: Bool { snapshot.map { $0.order.window.last?.number ?? 0 > lastNumber } ?? true }
+    /// Whether the window or the backlog may have numbers that another round can deliver.
+    var hasMore: Bool {
+        if let backlog = delivery.backlog, backlog.isCatchingUp || !backlog.behind.isSubset(of: progress.passedOver) {
+            return true
+        }
+        return snapshot.map { $0.order.window.last?.number ?? 0 > lastNumber } ?? true
+    }
 
     /// Whether a numbered message was already finished before this round.
-    private func isFinished(_ assignment: GroupOrder.Assignment) -> Bool {
+    func isFinished(_ assignment: GroupOrder.Assignment) -> Bool {
         guard case .message(let key, let number) = assignment.item else { return false }
         return number <= waiting[key]?.watermark ?? 0
     }
@@ -70,6 +77,12 @@ extension GroupRound {
         let next = snapshot.order.window.drop { $0.number <= delivered }.prefix(GroupRound.chunkMax)
         // The sequence may contain changes that are newer than the member list that was read.
         delivery.chunk = Array(next.prefix { $0.version <= snapshot.list.version })
+        // Another sequencer may have begun a backlog between the owners' answers. Then it has finished messages.
+        if waiting[.ofBacklog(of: group)] != nil || ring.hasRegions && delivery.chunk.contains(where: isFinished) {
+            enter(.readingBacklog)
+            return actions.append(.read(group.part(.backlog)))
+        }
+        progress.passedOver = []
         enter(.fetching)
         fetchNext(now: now, into: &actions)
     }
@@ -108,7 +121,7 @@ extension GroupRound {
 
     private mutating func fanOut(now: Instant, into actions: inout [Action]) {
         enter(.fanningOut)
-        // Messages finished by an earlier sequencer are in all mailboxes, and their bodies may be gone.
+        // Messages finished by an earlier sequencer need no delivery, and their bodies may be gone.
         delivery.unsent = delivery.chunk.filter { !isFinished($0) }[...]
         sendPortion(now: now, into: &actions)
     }
@@ -118,13 +131,13 @@ extension GroupRound {
         guard let snapshot else { return }
         var pairs = 0
         while let first = delivery.unsent.first {
-            let audience = GroupRound.audience(of: first, in: snapshot.list)
+            let audience = recipients(of: first, in: snapshot.list)
             let room = max(FanOut.pairsMax - audience.count, 0)
             guard pairs <= room else { break }
             var messages: [FanOut.Message] = []
             var bytes = 0
             while let assignment = delivery.unsent.first, pairs <= room,
-                messages.isEmpty || GroupRound.audience(of: assignment, in: snapshot.list) == audience
+                messages.isEmpty || recipients(of: assignment, in: snapshot.list) == audience
             {
                 guard let message = message(for: assignment, snapshot.list) else { return end(.failed, into: &actions) }
                 bytes += message.body.count
@@ -136,13 +149,21 @@ extension GroupRound {
             let token = newToken()
             delivery.fanOuts.append(
                 GroupFanOut(token: token, messages: messages, audience: audience, order: snapshot.order, ring: ring))
+            // These numbers have left the window, so a reader's gateway would take a gap in them for a loss.
+            if isCatchingUp { break }
         }
         retryAt = now + GatewayMachine.retryInterval
         sendFanOuts(into: &actions)
         continueWhenStored(now: now, into: &actions)
     }
 
-    private static func audience(of assignment: GroupOrder.Assignment, in list: Group) -> [Group.Member] {
+    private func recipients(of assignment: GroupOrder.Assignment, in list: Group) -> [Group.Member] {
+        guard let backlog = delivery.backlog else { return GroupRound.audience(of: assignment, in: list) }
+        if backlog.isCatchingUp { return backlog.audience(of: assignment.number) }
+        return GroupRound.audience(of: assignment, in: list).filter { !backlog.behind.contains($0.address) }
+    }
+
+    static func audience(of assignment: GroupOrder.Assignment, in list: Group) -> [Group.Member] {
         switch assignment.item {
         case .message: list.members(at: assignment.version)
         case .change(let version): list.audience(ofEvent: version)
@@ -151,7 +172,7 @@ extension GroupRound {
 
     /// The message for the members; `nil` if the list does not have the change, which means that it was published in
     /// the meantime.
-    private func message(for assignment: GroupOrder.Assignment, _ list: Group) -> FanOut.Message? {
+    func message(for assignment: GroupOrder.Assignment, _ list: Group) -> FanOut.Message? {
         switch assignment.item {
         case .message:
             guard let message = delivery.bodies[assignment.item] else { return nil }
@@ -180,6 +201,14 @@ extension GroupRound {
         guard delivery.fanOuts.allSatisfy(\.isDone) else { return }
         delivery.fanOuts = []
         guard delivery.unsent.isEmpty else { return sendPortion(now: now, into: &actions) }
+        guard delivery.backlog == nil, progress.passedOver.isEmpty else {
+            return updateBacklog(now: now, into: &actions)
+        }
+        chunkStored(now: now, into: &actions)
+    }
+
+    /// Goes on when each member has the chunk, or will get it from the backlog.
+    mutating func chunkStored(now: Instant, into actions: inout [Action]) {
         for assignment in delivery.chunk {
             guard case .message(let key, let number) = assignment.item else { continue }
             guard let author = waiting[key]?.author ?? delivery.authors[key] else {
@@ -191,8 +220,7 @@ extension GroupRound {
         let mayStay =
             changes.isEmpty && delivery.publishedNumber == 0 && delivery.lagging.isEmpty && !delivery.closes
             && now < progress.closeAt && snapshot?.order.window.count ?? 0 < GroupRound.openNumbersMax
-        guard mayStay || !progress.passedOver.isEmpty
-        else { return finish(now: now, into: &actions) }
+        guard mayStay else { return finish(now: now, into: &actions) }
         guard let last = delivery.chunk.last else { return end(.idle, into: &actions) }
         progress.storedUpTo = last.number
         progress.closeAt = min(progress.closeAt, now + GroupRound.closeDelay)
@@ -232,7 +260,7 @@ extension GroupRound {
     mutating func closed(_ order: GroupOrder?, into actions: inout [Action]) {
         guard let order else { return end(.failed, into: &actions) }
         snapshot?.order = order
-        progress = Progress(incomplete: progress.incomplete)
+        progress = Progress(incomplete: progress.incomplete, passedOver: progress.passedOver)
         end(.advanced, into: &actions)
     }
 }

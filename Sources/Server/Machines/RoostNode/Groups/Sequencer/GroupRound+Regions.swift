@@ -1,10 +1,16 @@
 import RoostCore
 import RoostMessages
+import RoostRegisters
+import RoostRing
 
 /// A round with members in other regions.
 extension GroupRound {
+    /// How many rounds deliver the backlog for each that can add to it. So it shrinks in a busy group too.
+    private static let catchUpsMax: Int = 2
+
     /// Sends the portion to the members' homes. `slotOf` returns `nil` for a member whose region is cut off.
     mutating func route(by slotOf: (Address) -> Slot?, now: Instant, into actions: inout [Action]) {
+        if step == .readingBacklog { return chooseTurn(by: slotOf, now: now, into: &actions) }
         guard step == .fanningOut else { return }
         delivery.sought = []
         var fanOuts: [GroupFanOut] = exchange(&delivery.fanOuts, with: [])
@@ -33,5 +39,87 @@ extension GroupRound {
     mutating func found(_ member: Address, exists: Bool, into actions: inout [Action]) {
         if !exists { delivery.vanished.insert(member) }
         if delivery.sought.remove(member) != nil, delivery.sought.isEmpty { actions.append(.route) }
+    }
+
+    // MARK: The backlog
+
+    /// Whether the chunk is from the backlog.
+    var isCatchingUp: Bool { delivery.backlog?.isCatchingUp == true }
+
+    /// Decides between the backlog and the window.
+    private mutating func chooseTurn(by slotOf: (Address) -> Slot?, now: Instant, into actions: inout [Action]) {
+        guard var backlog = delivery.backlog, let snapshot else { return }
+        progress.passedOver = backlog.behind.filter { slotOf($0) == nil }
+        if progress.passedOver != backlog.behind, progress.catchUps < GroupRound.catchUpsMax {
+            progress.catchUps += 1
+            delivery.chunk = backlog.beginCatchUp(of: group, without: progress.passedOver, count: GroupRound.chunkMax)
+            delivery.backlog = backlog
+        } else {
+            progress.catchUps = 0
+            let (key, upTo): (StreamKey, StreamNumber) = (
+                .ofBacklog(of: group), backlog.lastUnneeded(in: snapshot.order)
+            )
+            if let bodies = waiting[key], upTo > bodies.watermark {
+                delivery.lagging.append(.init(key: key, author: bodies.author, upTo: upTo))
+            }
+        }
+        enter(.fetching)
+        fetchNext(now: now, into: &actions)
+    }
+
+    /// Handles an answer without the backlog's next body. Returns whether the round can do without it.
+    mutating func passesMissing(in answer: GatewayReply.Fetched, of owner: NodeID) -> Bool {
+        guard let next = delivery.chunk.first(where: { delivery.bodies[$0.item] == nil && !isFinished($0) }),
+            answer.messages.first?.number != next.number, !answer.isDamaged
+        else { return false }
+        if answer.watermark >= next.number {
+            // Another sequencer has delivered it.
+            waiting[.ofBacklog(of: group), default: .init(author: group.part(.backlog))].watermark = answer.watermark
+            return true
+        }
+        let owners: Owners = ring.owners(of: slot)
+        guard delivery.backlog?.isLost(next.number, lackedBy: owner, of: owners) == true else { return false }
+        // Damage has destroyed it. All later messages would wait for its number.
+        let notice: [UInt8] = MessageContent(MessageHeader(kind: .expired), body: []).bytes
+        delivery.bodies[next.item] = .init(
+            number: next.number, sentAt: answer.messages.first?.sentAt ?? 0, body: notice)
+        return true
+    }
+
+    /// Notes who has got the chunk and who has not, after its fan-out.
+    mutating func updateBacklog(now: Instant, into actions: inout [Action]) {
+        guard let snapshot else { return }
+        var backlog: BacklogDraft = delivery.backlog ?? BacklogDraft()
+        if backlog.isCatchingUp, let last = delivery.chunk.last {
+            backlog.endCatchUp(at: last.number, without: progress.passedOver, vanished: delivery.vanished)
+            return propose(backlog, into: &actions)
+        }
+        let absent: Set<Address> = backlog.behind.union(progress.passedOver)
+        var missed: [(message: FanOut.Message, members: [Group.Member])] = []
+        for assignment in delivery.chunk where !isFinished(assignment) {
+            guard let message = message(for: assignment, snapshot.list) else { return end(.failed, into: &actions) }
+            let audience: [Group.Member] = GroupRound.audience(of: assignment, in: snapshot.list)
+            let members: [Group.Member] = audience.filter { absent.contains($0.address) }
+            if !members.isEmpty { missed.append((message, members)) }
+        }
+        guard !missed.isEmpty else { return chunkStored(now: now, into: &actions) }
+        guard backlog.add(missed, order: snapshot.order) else { return end(.failed, into: &actions) }
+        delivery.backlog = backlog
+        enter(.storingBacklog)
+        askOwners(now: now, into: &actions)
+    }
+
+    /// The register comes after the last batch, so that every debt has its bodies.
+    mutating func batchStored(now: Instant, into actions: inout [Action]) {
+        if delivery.backlog?.batchStored() == true, let backlog = delivery.backlog {
+            return propose(backlog, into: &actions)
+        }
+        enter(.storingBacklog)
+        askOwners(now: now, into: &actions)
+    }
+
+    private mutating func propose(_ backlog: BacklogDraft, into actions: inout [Action]) {
+        enter(.changingBacklog)
+        actions.append(.propose(backlog.change, at: group.part(.backlog)))
     }
 }

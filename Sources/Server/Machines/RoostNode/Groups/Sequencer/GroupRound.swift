@@ -48,14 +48,16 @@ struct GroupRound: Sendable {
     struct Progress: Sendable {
         /// Streams with a gap, or with messages that too few owners hold. They may be finished already.
         var incomplete: [StreamKey] = []
-        /// The numbers up to this one are in all mailboxes, but may still be in the window; 0 if there are none.
+        /// The numbers up to this one are in all mailboxes or in the backlog, but may still be in the window.
         var storedUpTo: StreamNumber = 0
         /// The positions of the senders' streams at that number.
         var positions: OrderedDictionary<StreamKey, ReplicaRequest.Finish.Stream> = [:]
         /// When these numbers must leave the window.
         var closeAt = Instant.distantFuture
-        /// Members in regions that are cut off. They lack these numbers, which therefore stay in the window.
+        /// Members in regions that are cut off. Their numbers go to the backlog.
         var passedOver: Set<Address> = []
+        /// How many rounds in a row have delivered the backlog instead of the window.
+        var catchUps: Int = 0
 
         /// Whether numbers wait to leave the window.
         var isOpen: Bool { storedUpTo > 0 }
@@ -72,10 +74,15 @@ struct GroupRound: Sendable {
         /// Some owners have an older member list: deciding it again, so that they learn of it. Leads to `collecting`.
         case republishingList
         case assigning
+        case readingBacklog
         /// Reading message bodies from an owner.
         case fetching
         /// Sending messages to the members' mailboxes.
         case fanningOut
+        /// Giving the group's owners the bodies that some members have missed.
+        case storingBacklog
+        /// Noting who lacks which numbers. A round that has delivered the backlog ends here.
+        case changingBacklog
         /// Telling the group's owners what is finished.
         case finishing
         /// Noting in the member list which changes all members have received.
@@ -108,7 +115,7 @@ struct GroupRound: Sendable {
     /// Whether the snapshot is from an earlier round.
     private var isInherited = false
     private var hasRepublishedList = false
-    private(set) var waiting: [StreamKey: GroupPlan.Waiting] = [:]
+    var waiting: [StreamKey: GroupPlan.Waiting] = [:]
     /// Streams that owners must report even without waiting messages.
     private var asked: Set<StreamKey> = []
     /// Whether too few owners have reported some stream's next message.
@@ -134,7 +141,7 @@ struct GroupRound: Sendable {
     mutating func begin(from snapshot: Snapshot?, hasNewWork: Bool, now: Instant, into actions: inout [Action]) {
         guard let snapshot else { return actions.append(.read(group.part(.order))) }
         (self.snapshot, isInherited) = (snapshot, true)
-        if progress.isOpen, delivery.closes, !hasNewWork, progress.passedOver.isEmpty {
+        if progress.isOpen, delivery.closes, !hasNewWork {
             return finish(now: now, into: &actions)
         }
         collect(now: now, into: &actions)
@@ -143,7 +150,8 @@ struct GroupRound: Sendable {
     /// Handles the answer to the latest `read` or `propose`.
     mutating func registerAnswered(_ answer: RegisterAnswer, now: Instant, into actions: inout [Action]) {
         guard case .value(let value) = answer else {
-            return end(step == .assigning && answer != .unavailable ? .outdated : .failed, into: &actions)
+            let canBeRefused: Bool = step == .assigning || step == .changingBacklog
+            return end(canBeRefused && answer != .unavailable ? .outdated : .failed, into: &actions)
         }
         switch step {
         case .readingOrder:
@@ -173,11 +181,16 @@ struct GroupRound: Sendable {
             guard order.finishCount == snapshot?.order.finishCount else { return end(.outdated, into: &actions) }
             snapshot?.order = order
             takeChunk(now: now, into: &actions)
+        case .readingBacklog:
+            delivery.backlog = BacklogDraft(stored: value)
+            if delivery.backlog == nil { end(.failed, into: &actions) } else { actions.append(.route) }
+        case .changingBacklog:
+            if isCatchingUp { end(.advanced, into: &actions) } else { chunkStored(now: now, into: &actions) }
         case .publishingChanges:
             close(into: &actions)
         case .closing:
             closed(GroupOrder(stored: value), into: &actions)
-        case .collecting, .fetching, .fanningOut, .finishing, .over:
+        case .collecting, .fetching, .fanningOut, .storingBacklog, .finishing, .over:
             break
         }
     }
@@ -201,7 +214,10 @@ struct GroupRound: Sendable {
             enter(.republishingList)
             actions.append(.propose(.keep, at: group))
         case (.fetching, .fetched(let answer)):
+            if isCatchingUp, passesMissing(in: answer, of: peer) { return fetchNext(now: now, into: &actions) }
             fetched(answer, now: now, into: &actions)
+        case (.storingBacklog, .replicated), (.storingBacklog, .replicatedNewStream):
+            if count(peer) { batchStored(now: now, into: &actions) }
         case (.fanningOut, .fanOutStored(let slots)):
             guard let index = delivery.fanOuts.firstIndex(where: { $0.token == reply.token }) else { return }
             delivery.fanOuts[index].kept(slots, by: peer)
@@ -223,7 +239,7 @@ struct GroupRound: Sendable {
         switch step {
         case .collecting where ring.owners(of: slot).isQuorum(answered):
             plan(isLast: true, now: now, into: &actions)
-        case .collecting, .finishing:
+        case .collecting, .storingBacklog, .finishing:
             askOwners(now: now, into: &actions)
         case .fetching:
             delivery.source += 1
@@ -231,7 +247,7 @@ struct GroupRound: Sendable {
         case .fanningOut:
             sendFanOuts(into: &actions)
         case .readingOrder, .readingList, .rewinding, .republishingList, .assigning, .publishingChanges, .closing,
-            .over:
+            .readingBacklog, .changingBacklog, .over:
             break
         }
     }
@@ -264,14 +280,18 @@ struct GroupRound: Sendable {
         return token
     }
 
-    /// Sends the request of `collecting` or `finishing` to the owners that have not answered.
+    /// Sends the request of the current step to the owners that have not answered.
     mutating func askOwners(now: Instant, into actions: inout [Action]) {
         guard let snapshot else { return }
         retryAt = now + GatewayMachine.retryInterval
         let kind: ReplicaRequest.Kind =
-            step == .collecting
-            ? .collect(.init(token: token, group: group, listHash: snapshot.listHash, keys: asked.sorted()))
-            : .finish(.init(token: token, group: group, streams: delivery.finished))
+            if step == .collecting {
+                .collect(.init(token: token, group: group, listHash: snapshot.listHash, keys: asked.sorted()))
+            } else if step == .storingBacklog, let backlog = delivery.backlog {
+                .replicate(backlog.batch(of: group, token: token))
+            } else {
+                .finish(.init(token: token, group: group, streams: delivery.finished))
+            }
         let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: kind)
         for (place, owner) in ring.owners(of: slot).enumerated() where answered & 1 << UInt8(place) == 0 {
             actions.append(.send(owner, .request(request)))

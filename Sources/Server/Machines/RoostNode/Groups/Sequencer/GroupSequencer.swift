@@ -170,7 +170,10 @@ struct GroupSequencer: Sendable {
                 forget(group)
                 continue
             }
-            if !work.progress.passedOver.isEmpty, waitsForRegions(group, registers, view, now: now), !work.hasNewWork {
+            if !work.progress.passedOver.isEmpty, !work.hasNewWork, !work.progress.isOpen,
+                generation == work.generationSeen, replica.hasOnlyBacklog(group)
+            {
+                waitForRegions(group, rank: rank, registers, view, now: now)
                 continue
             }
             if rank == 0 || generation == work.generationSeen {
@@ -188,18 +191,14 @@ struct GroupSequencer: Sendable {
         }
     }
 
-    /// Whether all members that were passed over are still cut off. Otherwise the whole window is delivered again.
-    private mutating func waitsForRegions(
-        _ group: Address, _ registers: RegisterOperations, _ view: GatewayView, now: Instant
-    ) -> Bool {
-        guard let ring, let progress = groups[group]?.progress else { return false }
-        guard progress.passedOver.allSatisfy({ registers.reachableSlot(of: $0, in: ring, view) == nil }) else {
-            groups[group]?.progress = GroupRound.Progress(incomplete: progress.incomplete)
-            return false
-        }
-        groups[group]?.checkAt = now + GroupSequencer.takeoverDelay
-        groups[group]?.progress.closeAt = now + GroupSequencer.takeoverDelay
-        return true
+    /// Lets a backlog rest until one of its members is within reach. Then the first owner begins before the others.
+    private mutating func waitForRegions(
+        _ group: Address, rank: Int, _ registers: RegisterOperations, _ view: GatewayView, now: Instant
+    ) {
+        guard let ring, let members = groups[group]?.progress.passedOver else { return }
+        let isBack: Bool = members.contains { registers.reachableSlot(of: $0, in: ring, view) != nil }
+        groups[group]?.hasNewWork = isBack
+        groups[group]?.checkAt = now + GroupSequencer.takeoverDelay * UInt64(isBack ? 2 * rank : 1)
     }
 
     private mutating func beginRound(_ group: Address, closes: Bool, now: Instant) {
@@ -234,6 +233,10 @@ struct GroupSequencer: Sendable {
         if end != .failed, !round.hasMore, !round.isBlocked {
             if work.progress.isOpen {
                 groups[group]?.checkAt = work.progress.closeAt
+                return false
+            }
+            if !work.progress.passedOver.isEmpty, replica.hasOnlyBacklog(group) {
+                groups[group]?.checkAt = now + GroupSequencer.takeoverDelay
                 return false
             }
             if !replica.hasPendingWork(group) {
