@@ -71,6 +71,14 @@ struct SimulationTests {
         #expect(runInRegions(seed: 1) == reports[0])
     }
 
+    @Test(arguments: 1...UInt64(3))
+    func `a group goes on beyond its window while a region is silent`(seed: UInt64) throws {
+        let shape = "regions=2 nodes=6 slots=8 plain-gossip=1 people=4 messages=1 groups=1 group-messages=2"
+        let options = try #require(SimulationOptions("\(shape) safety-seconds=4 isolation=1 backlog=600"))
+        var simulation = Simulation(seed: seed, options: options)
+        #expect(simulation.run().violations.isEmpty, "roost-sim --seed \(seed) --options '\(options)' --trace")
+    }
+
     @Test(arguments: ["regions=0", "regions=4 nodes=3", "regions=2 clones=1"])
     func `options that regions cannot have are refused`(text: String) {
         #expect(SimulationOptions(text) == nil)

@@ -56,6 +56,13 @@ import Testing
         _ = mailbox.acknowledge(key, from: sender, by: .device(device), upTo: upTo, freed: &freed)
     }
 
+    @Test mutating func `a group's backlog stops the senders before it is full itself`() {
+        let backlog = Address(group: 7).part("backlog")
+        #expect(fill(from: backlog, atMost: 11) == (11, .append))
+        #expect(fill(from: alice) == (1, .mailboxFull))
+        #expect(fill(from: backlog) == (12, .mailboxFull))
+    }
+
     @Test mutating func `a contact who never stops leaves room for others`() throws {
         #expect(fill(from: alice) == (5, .shareFull))
         #expect(fill(from: carol) == (5, .shareFull))
