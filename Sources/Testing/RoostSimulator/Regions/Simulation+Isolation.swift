@@ -18,40 +18,13 @@ extension Simulation {
         else { return violate(.homes, "\(mover) does not move, although nothing is broken") }
         for one in nodes.epochs.indices { for other in 0..<one { setCut(Route(one, other), true) } }
         for index in people.indices { breakConnection(index) }
-        if options.backlog > 0 { fillBacklogs() }
+        if options.backlog > 0 { BacklogLoad.fill(in: &self) }
         for index in 0..<options.people { writers.writeToEverybody(index, by: nodes.homes) }
         if !wait(seconds: Simulation.isolationSecondsMax, until: { $0.progress.stalledAtHome == nil }) {
             return violate(.isolation, ifAny: progress.stalledAtHome)
         }
         for regions in far.cuts { setCut(regions, false) }
-        if options.backlog > 0 {
-            for index in people.indices { breakConnection(index) }
-            for index in 0..<options.people { writers.writeToEverybody(index, by: nodes.homes) }
-            step(until: now + .milliseconds(UInt64(random.below(5000))))
-            crash(random.below(options.nodes), millisecondsDown: 2000)
-        }
+        if options.backlog > 0 { BacklogLoad.disturbCatchUp(in: &self) }
         settle()
-    }
-
-    private mutating func fillBacklogs() {
-        let turns: Int = 4
-        for _ in 0..<turns {
-            for (group, address) in groupOrder.groups.map(\.address).enumerated() {
-                let locals: [Int] = groupOrder.membersInTheEnd(of: group).sorted().filter {
-                    nodes.homes.areNeighbours(people[$0].user, address)
-                }
-                guard let first = locals.first else { continue }
-                for count in 0..<options.backlog / turns {
-                    people[locals[count % locals.count]].groupOutbox[group].produce()
-                }
-                submit(groupLoad.change(group, at: host(for: first)))
-            }
-            for index in people.indices { breakConnection(index) }
-            step(until: now + .milliseconds(UInt64(random.below(5000))))
-            crash(random.below(options.nodes), millisecondsDown: 2000)
-        }
-        // The last messages must follow all changes, or a new member would not be among their readers.
-        step(until: now + .seconds(UInt64(Simulation.isolationSecondsMax)))
-        for index in people.indices { breakConnection(index) }
     }
 }
