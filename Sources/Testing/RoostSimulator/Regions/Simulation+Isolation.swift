@@ -18,11 +18,13 @@ extension Simulation {
         else { return violate(.homes, "\(mover) does not move, although nothing is broken") }
         for one in nodes.epochs.indices { for other in 0..<one { setCut(Route(one, other), true) } }
         for index in people.indices { breakConnection(index) }
+        if options.backlog > 0 { BacklogLoad.fill(in: &self) }
         for index in 0..<options.people { writers.writeToEverybody(index, by: nodes.homes) }
         if !wait(seconds: Simulation.isolationSecondsMax, until: { $0.progress.stalledAtHome == nil }) {
             return violate(.isolation, ifAny: progress.stalledAtHome)
         }
         for regions in far.cuts { setCut(regions, false) }
+        if options.backlog > 0 { BacklogLoad.disturbCatchUp(in: &self) }
         settle()
     }
 }
