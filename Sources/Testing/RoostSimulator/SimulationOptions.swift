@@ -17,6 +17,8 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
     public var regionCuts: Int = 0
     /// Times that an operator moves a user to another region.
     public var homeMoves: Int = 0
+    /// How often a group is moved to another region, as in a closing.
+    public var groupMoves: Int = 0
     /// Whether the clusters are linked after the people have registered.
     public var lateLink: Int = 0
     /// Whether all regions are cut off after the faults, and must go on for their own people.
@@ -270,6 +272,7 @@ extension SimulationOptions {
         ("absences", \.absences), ("upgrade", \.upgrade), ("plain-gossip", \.plainGossip),
         ("regions", \.regions), ("region-delay-ms", \.regionDelayMilliseconds), ("region-cuts", \.regionCuts),
         ("home-moves", \.homeMoves), ("late-link", \.lateLink), ("isolation", \.isolation),
+        ("group-moves", \.groupMoves),
     ]
 
     /// One line with all options that differ from a run without faults, as `name=number`.

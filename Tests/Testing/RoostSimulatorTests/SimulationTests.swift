@@ -71,6 +71,21 @@ struct SimulationTests {
         #expect(runInRegions(seed: 1) == reports[0])
     }
 
+    @Test func `groups move between regions, and keep their order`() {
+        var moves = 0
+        for seed: UInt64 in 1...4 {
+            var options = SimulationOptions(seed: seed)
+            options.useRegions(seed: seed)
+            options.shorten()
+            (options.groups, options.groupMessages, options.groupMoves) = (2, 12, 6)
+            var simulation = Simulation(seed: seed, options: options)
+            let report = simulation.run()
+            #expect(report.violations.isEmpty, "roost-sim --seed \(seed) --options '\(options)' --trace")
+            moves += max(report.moves - options.homeMoves - options.isolation, 0)
+        }
+        #expect(moves > 0)
+    }
+
     @Test(arguments: ["regions=0", "regions=4 nodes=3", "regions=2 clones=1"])
     func `options that regions cannot have are refused`(text: String) {
         #expect(SimulationOptions(text) == nil)

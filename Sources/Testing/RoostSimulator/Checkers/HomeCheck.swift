@@ -109,7 +109,7 @@ package final class HomeCheck: Checker {
 }
 
 extension Address {
-    var isHomeMark: Bool { kind == .part && whole.kind == .user && self == whole.part(.home) }
+    var isHomeMark: Bool { kind == .part && self == whole.part(.home) }
 }
 
 extension ReplicaRecord {

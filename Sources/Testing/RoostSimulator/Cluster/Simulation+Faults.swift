@@ -26,7 +26,7 @@ extension Simulation {
         // A scenario decides itself who is away.
         if cast.isEmpty { plan.planAbsences() }
         plan.planRegionCuts()
-        moveLoad.plan(for: accounts.operations.map(\.key))
+        moveLoad.plan(for: accounts.operations.map(\.key), groups: groupOrder.groups.map(\.address))
         if options.upgrade > 0 { agenda.add(.fault(.finalizeUpgrade), at: min(agenda.moment(), agenda.moment())) }
     }
 

@@ -2,7 +2,7 @@ import RoostCore
 import RoostRegisters
 import RoostRing
 
-/// Operators move users to other regions.
+/// Operators move users and groups to other regions.
 final class MoveLoad: Planner {
     /// An operator's wish that a user moves: it finds the home, and sets the fence there.
     private struct MoveOrder {
@@ -26,7 +26,10 @@ final class MoveLoad: Planner {
     }
 
     /// Plans moves. Many concern the same user as the one before, so that they meet or lead back.
-    func plan(for users: [Address]) {
+    func plan(for users: [Address], groups: [Address]) {
+        for _ in 0..<options.groupMoves where options.hasRegions && !groups.isEmpty {
+            agenda.add(.fault(.moveHome(groups[random.below(groups.count)])), at: agenda.moment())
+        }
         guard options.hasRegions, var user = users.first else { return }
         var time: Instant = agenda.moment()
         for _ in 0..<options.homeMoves {

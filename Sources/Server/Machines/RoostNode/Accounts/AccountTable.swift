@@ -153,7 +153,8 @@ package struct AccountTable: Sendable {
 
     /// Returns the former mark.
     mutating func setHomeMark(_ mark: HomeMark?, of user: Address) -> HomeMark? {
-        exchange(&homeMarks[user], with: mark)
+        if mark?.stage == .gone { lists[user] = nil }
+        return exchange(&homeMarks[user], with: mark)
     }
 
     func isFenced(_ whole: Address) -> Bool { homeMark(of: whole)?.stage ?? .here != .here }

@@ -71,7 +71,7 @@ public struct RegisterChanges: Sendable {
     /// Whether an account that was read after these changes lacks one of them. One that is gone has no bytes.
     public func isAhead(of bytes: [UInt8], of whole: Address) throws(ByteReaderError) -> Bool {
         let account: SavedAccount = if bytes.isEmpty { SavedAccount(whole) } else { try SavedAccount(decoding: bytes) }
-        let mark: HomeMark? = whole.kind == .user ? HomeMark(stored: account.register(whole.part(.home)).value) : nil
+        let mark: HomeMark? = whole.kind != .claim ? HomeMark(stored: account.register(whole.part(.home)).value) : nil
         return accounts[whole, default: [:]].contains { key, saved in
             let present: RegisterState = account.register(key)
             // A region drops the registers of a user who leaves. An owner that was away may still have older ones.

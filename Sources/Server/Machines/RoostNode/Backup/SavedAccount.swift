@@ -112,7 +112,9 @@ public struct SavedAccount: Sendable {
     /// What a decoded account contains. A user who is deleted, or has left the region, does not count.
     public var counts: (users: Int, groups: Int, messages: Int) {
         let state: RegisterState = register(whole)
-        if whole.kind == .user, HomeMark(stored: register(whole.part(.home)).value)?.stage == .gone { return (0, 0, 0) }
+        if whole.kind != .claim, HomeMark(stored: register(whole.part(.home)).value)?.stage == .gone {
+            return (0, 0, 0)
+        }
         let isUser: Bool = whole.kind == .user && Account(stored: state.value)?.state.isDeleted == false
         return (isUser ? 1 : 0, whole.isGroup && !state.value.isEmpty ? 1 : 0, messages.count)
     }

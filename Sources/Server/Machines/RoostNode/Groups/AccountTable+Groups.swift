@@ -29,7 +29,7 @@ extension AccountTable {
 
     /// Whether a group has anything to sequence, as far as this replica knows.
     func hasPendingWork(_ group: Address, rewind: Restoration?) -> Bool {
-        guard let list = self.list(of: group) else { return false }
+        guard let list = self.list(of: group), !isFenced(group) else { return false }
         if list.hasUnpublishedChanges || isOutdated(group, by: rewind) { return true }
         let waiting = self[group]?.mailbox.streams.values.contains { stream in
             !stream.pending.isEmpty && list.contains(stream.sender)

@@ -3,8 +3,8 @@ import RoostMessages
 import RoostRegisters
 import RoostRing
 
-/// Takes one fenced user to another region, one request at a time. After a failure it begins again with the decided
-/// mark, because every step may be repeated, also by other owners.
+/// Takes one fenced user or group to another region, one request at a time. After a failure it begins again with the
+/// decided mark, because every step may be repeated, also by other owners.
 struct HomeMove: Sendable {
     enum Action: Sendable {
         /// Change or read the user's mark in a region, and answer with `markAnswered`.

@@ -1,3 +1,4 @@
+import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
@@ -36,7 +37,9 @@ extension ReplicaMachine {
         guard let subject = request.kind.subject, !subject.isRegional else { return true }
         let whole: Address = subject.whole
         switch request.kind {
-        case .exportAccount, .unsubscribe, .collect, .finish: return true
+        case .exportAccount, .unsubscribe: return true
+        // The copy would lack what a sequencer finishes behind the fence.
+        case .collect, .finish: return !accounts.isFenced(whole)
         // Copies are read behind the fence.
         case .fetch(let fetch) where fetch.device == nil: return true
         // The user has left for a region that no longer exists.
@@ -78,7 +81,7 @@ extension ReplicaMachine {
 
     mutating func takeSettledMoves() -> [Address] { exchange(&homes.settled, with: []) }
 
-    /// Applies a user's mark.
+    /// Applies the mark of a user or a group. The claim of a name looks like a group's `here`.
     mutating func takeHome(_ value: [UInt8], of user: Address, into actions: inout [ShardAction]) {
         guard case let mark = HomeMark(stored: value), case let before = accounts.setHomeMark(mark, of: user),
             before != mark, let mark
@@ -89,7 +92,8 @@ extension ReplicaMachine {
             homes.settled.append(user)
         }
         guard mark.stage != .here else {
-            if before != nil { waiting.note(.accountChanged, of: user, &accounts) }
+            if before != nil, !user.isGroup { waiting.note(.accountChanged, of: user, &accounts) }
+            if hasPendingWork(user) { unsequencedGroups.append(user) }
             return
         }
         // Sessions may have nothing to ask, and would never be refused.

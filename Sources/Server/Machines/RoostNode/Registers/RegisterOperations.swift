@@ -196,7 +196,7 @@ package struct RegisterOperations: Sendable {
         guard let ring = view.ring, case let region = ring.region(ofNode: owner) else { return }
         if let pinned = reads[token], pinned.key.region != nil {
             guard case .search(let name, let asked, let attempt, false) = pinned.caller, !pinned.isRefused,
-                whole.kind == .user
+                whole.kind != .claim
             else { return }
             reads[token]?.isRefused = true
             let caller: RegisterCaller = .search(name, in: asked, attempt: attempt, isOfMark: true)
@@ -327,7 +327,7 @@ package struct RegisterOperations: Sendable {
             steps += waiters.map { .found(whole, at: home, for: $0) }
             guard waiters.contains(where: { if case .refused(_, home) = $0 { true } else { false } }) else { return }
             // An owner at the home has refused. Deciding the registers again brings it what it has missed.
-            if whole.kind == .user { steps.append(.decideAgain(whole.part(.home), in: home)) }
+            if whole.kind != .claim { steps.append(.decideAgain(whole.part(.home), in: home)) }
             steps.append(.decideAgain(whole, in: home))
         case .searched(.vacant(let whole, let lastHome, let waiters)):
             view.note(home: nil, of: whole)

@@ -92,7 +92,7 @@ extension ReplicaMachine {
         case .account: takeAccount(state.value, at: index, isProposed: source.isProposal, into: &actions)
         case .people: takePeople(state.value, of: user, in: slot, into: &actions)
         case .group: takeGroup(state.value, of: key, at: index)
-        case .home: takeHome(state.value, of: user, into: &actions)
+        case .home, .firstHome: takeHome(state.value, of: user, into: &actions)
         default: break
         }
         if case .lastRecord = source { return }

@@ -80,7 +80,7 @@ extension StoredKind {
         public var isInEachRegion: Bool { self == .makeStranger || self == .endInvitations }
     }
 
-    /// What happens when a user moves. Groups never do.
+    /// What happens when a user or a group moves.
     public enum Move: Sendable {
         /// It is always at the home of its user or group. The old home wipes it.
         case follow

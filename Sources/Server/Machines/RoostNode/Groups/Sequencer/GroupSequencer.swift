@@ -166,7 +166,9 @@ struct GroupSequencer: Sendable {
         for token in rounds.keys { step(token) { round, output in round.timerFired(now: now, into: &output) } }
         for (group, work) in groups.elements.filter({ $0.value.round == nil && now >= $0.value.checkAt }) {
             let (isPending, generation) = (replica.hasPendingWork(group), replica.generation(of: group))
-            guard let rank = view.rank(for: group), isPending || work.hasNewWork || work.progress.isOpen else {
+            guard let rank = view.rank(for: group), isPending || work.hasNewWork || work.progress.isOpen,
+                !replica.accounts.isFenced(group)
+            else {
                 forget(group)
                 continue
             }
