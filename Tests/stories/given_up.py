@@ -58,6 +58,14 @@ def unlink(model, region):
     model.has_gone_back = True
 
 
+def close(model, region):
+    """As after a move, reset links end. A free name stays taken if it had moved into the region."""
+    for account in [account for account in model.accounts if account.home == region]:
+        account.forget("reset link")
+        if account.former_homes and account.state == "released" and model.holder(account.name) is account:
+            account.state = "unknown"
+
+
 def restore(model, region):
     end_following(model, region)
     backup = model.backups[region]

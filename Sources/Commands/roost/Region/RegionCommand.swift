@@ -8,7 +8,7 @@ struct RegionCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "region", abstract: "Join clusters in several parts of the world to one service.",
         discussion: "Each user has a home region, and can connect to any region. `roost user move` changes the home.",
-        subcommands: [List.self, Link.self, Unlink.self], defaultSubcommand: List.self)
+        subcommands: [List.self, Link.self, CloseRegionCommand.self, Unlink.self], defaultSubcommand: List.self)
 
     private static let path: String = "/admin/v1/regions"
     /// A plan reads all accounts of all regions.
@@ -92,7 +92,10 @@ struct RegionCommand: AsyncParsableCommand {
     struct Unlink: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Give up regions that are gone for good.",
-            discussion: "If a region has a backup, do not unlink it: restore it, and link the new cluster.")
+            discussion: """
+                If a lost region has a backup, do not unlink it: restore it, and link the new cluster. Empty a region \
+                that works with `roost region close` first.
+                """)
 
         @Argument(help: "The names of all regions that are gone.", transform: UserOptions.folded)
         var names: [String]
@@ -105,6 +108,7 @@ struct RegionCommand: AsyncParsableCommand {
         func run() async throws {
             if !json {
                 print("This gives up the accounts, groups and files of \(NameList.text(names)), and cannot be undone.")
+                print("What roost region close has moved to another region stays.")
             }
             if !yes { try ChangeOptions.ask() }
             let answer: RegionsAnswer = try await node.post(

@@ -1,3 +1,4 @@
+import RoostAPI
 import RoostAdmin
 import RoostOperator
 
@@ -13,7 +14,14 @@ extension RegionsAnswer {
             return [region.name, region.state, "\(isPlan ? region.accounts ?? 0 : region.slots)", seeds]
         }
         let lines: [String] = TextTable(["REGION", "STATE", isPlan ? "ACCOUNTS" : "SLOTS", "NODES"], rows).lines
-        return (lines + regions.compactMap(\.problem)).joined(separator: "\n")
+        let closings: [String] = regions.filter { !$0.retired }.compactMap { region in
+            region.closing.map { closing in
+                closing.isEmpty
+                    ? "Region \(region.name) is empty: stop its nodes, and run roost region unlink \(region.name)"
+                    : "Region \(region.name) is not empty yet: roost region close \(region.name) --into \(closing.into)"
+            }
+        }
+        return (lines + closings + regions.compactMap(\.problem)).joined(separator: "\n")
     }
 
     /// What has become of the names of those who went with a region.

@@ -40,7 +40,8 @@ package struct Administration {
         let desk = RegionDesk(restoration: restoration)
         let signUps = RegionSignUps(control: control, admission: admission, logger: logger)
         let generations = GenerationWatch(desk: desk, logger: logger)
-        let regions = RegionResources(desk: desk, signUps: signUps)
+        let closer = RegionCloser(accounts: lostAccounts, losses: losses)
+        let regions = RegionResources(desk: desk, signUps: signUps, closer: closer)
         let notes = ClusterNotes(registers: registers, audit: port.audit)
         let surveyor = ClusterSurveyor(
             notes: notes, losses: losses, generations: generations, signUps: signUps, measure: measure)

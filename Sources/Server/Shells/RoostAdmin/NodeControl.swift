@@ -12,6 +12,7 @@ package protocol NodeControl: Sendable {
     var local: MemberDescription { get }
     var questions: NodeQuestions { get }
     var regionCalls: RegionCalls { get }
+    var closingGate: ClosingGate { get }
     var foreignGossip: ForeignGossip { get }
     /// `nil` if the node has none.
     var clusterKeys: Keyring? { get }
@@ -20,7 +21,7 @@ package protocol NodeControl: Sendable {
     /// Whether a restore has stopped this node's changes of registers, and the last one has ended.
     var isQuiet: Bool { get }
 
-    /// Without `isGated`, the registers also take changes during a restore.
+    /// Without `isGated`, the registers also take changes during a restore or a closing.
     func registers(isGated: Bool) -> any RegisterService
     func read<Value: Sendable>(_ value: @escaping @Sendable (borrowing ControlMachine) -> Value) async -> Value
     func statuses(isExact: Bool) async -> [NodeStatus]

@@ -37,6 +37,7 @@ package struct FormerHolders: Sendable {
 
     private func remove(_ members: Set<Address>, from address: Address, isClosed: Bool) async throws {
         let here: any RegisterService = groups.registers.local
+        guard try await here.homeMark(of: address)?.stage != .gone else { return }
         let stored: [UInt8] = try await here.perform(.read(address)).value()
         guard var group = Group(stored: stored) else { return }
         let leaving: [UserName] = group.presentMembers.map(\.address).filter(members.contains).compactMap(\.user)

@@ -22,7 +22,8 @@ package struct StaleHomes: Sendable {
     /// A sign-up passes over the claim of a retired region. After a restore with `--alone`, no list has that region.
     private func correctClaim(at key: Address, in own: ClusterID) async throws {
         let here: any RegisterService = registers.pinned(to: own)
-        guard let region = HomeMark(stored: try await here.perform(.read(key)).value())?.region, region != own,
+        guard let mark = HomeMark(stored: try await here.perform(.read(key)).value()), mark.stage == .here,
+            case let region = mark.region, region != own,
             !registers.otherRegions.contains(region), successors[region] == nil
         else { return }
         _ = try await here.carryOut(.change(key, .home(.claim(for: own, retired: [region])))).value()

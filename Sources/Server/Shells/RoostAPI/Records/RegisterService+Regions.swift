@@ -22,8 +22,11 @@ extension RegisterService {
     func pinned(to region: ClusterID) -> any RegisterService { RegionRegisters(all: self, region: region) }
 
     /// What this region knows of a user's moves.
-    func homeMark(of name: UserName) async throws(Denial) -> HomeMark? {
-        HomeMark(stored: try await perform(.read(Address(name).part(.home))).value())
+    func homeMark(of name: UserName) async throws(Denial) -> HomeMark? { try await homeMark(of: Address(name)) }
+
+    /// The same for a user or a group.
+    func homeMark(of whole: Address) async throws(Denial) -> HomeMark? {
+        HomeMark(stored: try await perform(.read(whole.part(.home))).value())
     }
 
     /// Whether the user is moving, or has left this region. Its owners then refuse all other registers of the name.

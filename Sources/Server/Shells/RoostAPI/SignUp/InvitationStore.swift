@@ -31,9 +31,10 @@ struct InvitationStore: Sendable {
         inviter.map { String(SHA256.hash(Array($0.utf8))[0] % userListCount) } ?? ""
     }
 
-    func add(_ invitation: Invitation, id: String) async throws {
+    /// Without `hasShare`, only the length of the list limits a user.
+    func add(_ invitation: Invitation, id: String, hasShare: Bool = true) async throws {
         let inviter: String? = invitation.inviter
-        let share: Int = inviter == nil ? InvitationStore.entriesMax : InvitationStore.entriesOfUserMax
+        let share: Int = inviter == nil || !hasShare ? InvitationStore.entriesMax : InvitationStore.entriesOfUserMax
         try await makeRoom(for: inviter, share: share)
         let entry = List.Entry(id: id, inviter: inviter, expiresAtMs: invitation.expiresAtMs)
         try await registers.update(List.self, key: InvitationStore.listKey(of: inviter)) { list in

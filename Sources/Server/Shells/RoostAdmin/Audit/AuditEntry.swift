@@ -29,14 +29,15 @@ public struct AuditEntry: Codable, Equatable, Sendable {
         "slots", "mode", "usersInvite", "uses", "lifetimeS", "groups", "from", "about", "all", "ids",
         "users", "overS", "noticeS", "force", "readOnly", "stayS", "replace", "address", "ownName", "dropHandles",
         "dropNames",
-        "region",
+        "region", "into",
     ]
     private static let detailsBytesMax = 4096
     static let nameBytesMax: Int = 64
 
     /// Whether a request may change something. The pieces of a backup would push all else out of the record.
     static func isDue(for head: HTTPRequest) -> Bool {
-        !head.onlyReads && !head.isBulk && !["/admin/v1/ring/plan", "/admin/v1/regions/plan"].contains(head.path)
+        !head.onlyReads && !head.isBulk
+            && !["/admin/v1/ring/plan", "/admin/v1/regions/plan", "/admin/v1/regions/close/plan"].contains(head.path)
     }
 
     static func claimedName(in head: HTTPRequest) -> String? {

@@ -15,6 +15,12 @@ extension Denial {
                 : "no region is called \(name.excerpt(bytesMax: UserName.lengthMax)). The regions are: \(names)")
     }
 
+    static func closing(_ name: String) -> Denial {
+        Denial(
+            .conflict, "REGION_CLOSING",
+            "region \(name) is being closed: see roost region list, or run roost region close \(name) --cancel")
+    }
+
     static func elsewhere(_ name: UserName, in region: Region) -> Denial {
         Denial(.conflict, "OTHER_REGION", "\(name) is at home in region \(region.name): run the command there")
     }

@@ -1,3 +1,4 @@
+import RoostAPI
 import RoostCore
 import RoostOverview
 import RoostRing
@@ -37,6 +38,8 @@ public struct RegionsAnswer: Codable, Sendable {
         public var accounts: Int?
         /// In a list: why it does not answer, or that it lists other regions.
         public var problem: String?
+        /// In a list: how far its closing is.
+        package var closing: Closings.Entry?
     }
 
     /// A name, an e-mail address or a mobile number that two regions have.

@@ -40,6 +40,13 @@ struct RegionLinker: Sendable {
         for await case (let region, .failure(let refusal)) in results {
             if let place = list.firstIndex(of: region) { answer.regions[place].problem = refusal.text }
         }
+        guard asking, list.active.count > 1 else { return answer }
+        do {
+            let closings: Closings = try await Closings(in: desk.registers)
+            for place in list.indices { answer.regions[place].closing = closings[list[place].id] }
+        } catch {
+            // The list must also work without a majority.
+        }
         return answer
     }
 
@@ -265,6 +272,9 @@ struct RegionLinker: Sendable {
             // The namesake holds the name after somebody else, as if it had been released.
             guard let time = conflict.existing.createdAtMs else { continue }
             try await desk.registers.raiseReleaseTime(at: Address(name).part(.released), to: time)
+        }
+        if holders != nil {
+            try await MovedCopySearch(control: desk.control).run(in: link.new, among: link.list.active)
         }
         // First, because a repeated link finds them by their accounts.
         try await holders?.remove(namesakes, from: link.new)

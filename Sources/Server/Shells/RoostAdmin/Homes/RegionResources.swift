@@ -19,6 +19,7 @@ struct RegionResources: AdminFeature {
 
     let desk: RegionDesk
     let signUps: RegionSignUps
+    let closer: RegionCloser
 
     private var registers: any RegisterService { desk.control.registers }
 
@@ -38,7 +39,13 @@ struct RegionResources: AdminFeature {
         post("/admin/v1/regions/plan") { await signUps.completed(try await linker.plan($0)) }
         post("/admin/v1/regions/link") { await signUps.completed(try await linker.link($0)) }
         post("/admin/v1/regions/unlink") { (body: Unlink) in
-            try await linker.unlink(body.name.split(separator: ",", omittingEmptySubsequences: false).map(String.init))
+            try await unlink(body.name.split(separator: ",", omittingEmptySubsequences: false).map(String.init))
+        }
+        post("/admin/v1/regions/close/plan", closer.plan)
+        post("/admin/v1/regions/close", closer.close)
+        post("/admin/v1/regions/close/cancel") { (body: Unlink) in
+            try await closer.cancel(body.name)
+            return try await linker.list(asking: false)
         }
         post("/admin/v1/user/move", move)
         router.get("/admin/v1/user/home") { request, _ in
@@ -53,6 +60,16 @@ struct RegionResources: AdminFeature {
             return try await .detached(work)
         } catch {
             throw Denial(any: error)
+        }
+    }
+
+    private func unlink(_ names: [String]) async throws -> RegionsAnswer {
+        do {
+            return try await RegionLinker(desk: desk).unlink(names)
+        } catch let refusal as Denial where refusal.codeName == "REGION_ALIVE" {
+            var sentences: [String] = [refusal.text]
+            for name in names { if let warning = await closer.warning(about: name) { sentences.append(warning) } }
+            throw Denial(refusal.kind, refusal.codeName, sentences.joined(separator: ". "))
         }
     }
 
@@ -88,6 +105,7 @@ struct RegionResources: AdminFeature {
         if answer.movingTo ?? answer.home == target.name { return answer }
         let busy = Denial(.conflict, "MOVING", "another move of \(name) is under way: wait for its end")
         guard answer.movingTo == nil else { throw busy }
+        guard try await Closings(in: registers)[target.id] == nil else { throw Denial.closing(target.name) }
         // The fence stops the user's messages, so it is not set for a move that cannot begin.
         let mark: Address = Address(name).part(.home)
         guard case .value = await registers.perform(.inRegion(target.id, mark, nil)) else {

@@ -31,7 +31,9 @@ struct ShardRegisters: RegisterService {
         if case .change = request, control.health.gate.isClosed, await RestoreHold.allowsChanges(in: self) {
             return await forward(request)
         }
-        return await control.health.gate.pass(request) { await forward(request) }
+        return await control.health.gate.pass(request) {
+            await control.closingGate.pass(request, in: self) { await forward(request) }
+        }
     }
 
     private func forward(_ request: RegisterRequest) async -> RegisterAnswer {

@@ -1,5 +1,6 @@
 import Logging
 import NIOCore
+import RoostAPI
 import RoostAdmin
 import RoostControl
 import RoostCore
@@ -27,6 +28,7 @@ final class ControlShell: @unchecked Sendable {
     private let media: MediaGateway
     let identityGuard: SharedIdentityGuard
     let keys: TransportKeys
+    let closingGate: ClosingGate = ClosingGate()
     let questions: NodeQuestions
     let foreignGossip = ForeignGossip()
     private(set) var machine: ControlMachine

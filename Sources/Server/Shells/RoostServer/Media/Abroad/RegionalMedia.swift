@@ -56,8 +56,19 @@ final class RegionalMedia: MediaService {
     func ask(
         _ request: MediaRequest, body: ByteBuffer, goal: CallGoal, without excluded: [NodeID], timeout: TimeSpan
     ) async -> CallResult<MediaReply> {
-        let here = await local.ask(request, body: body, goal: goal, without: excluded, timeout: timeout)
-        guard !local.regionCalls.others.isEmpty else { return here }
+        func askHere() async -> CallResult<MediaReply> {
+            await local.ask(request, body: body, goal: goal, without: excluded, timeout: timeout)
+        }
+        guard !local.regionCalls.others.isEmpty else { return await askHere() }
+        switch request {
+        // These can add a file or a hold.
+        case .begin, .claim, .sync, .copy:
+            let registers: any RegisterService = control.registers(isGated: false)
+            return await control.closingGate.pass(to: local.regionCalls.own, in: registers, askHere)
+                ?? CallResult(.timedOut)
+        default: break
+        }
+        let here: CallResult<MediaReply> = await askHere()
         do {
             switch request {
             case .find(let file) where here.end == .reached:
@@ -86,7 +97,9 @@ final class RegionalMedia: MediaService {
 
     private func find(_ file: FileID) async throws -> StoredFile? {
         guard let source = try await abroad.find(file) else { return nil }
-        try await copy(file, from: source)
+        // Each new copy would give a closing one more pass.
+        let closings: Closings = try await Closings(in: control.registers(isGated: false))
+        if closings[local.regionCalls.own] == nil { try await copy(file, from: source) }
         let isCopied: Bool = await local.has(file)
         sources.withLock { sources in
             if sources.count >= Self.sourcesMax { sources.remove(at: sources.startIndex) }

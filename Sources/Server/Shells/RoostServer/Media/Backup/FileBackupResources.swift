@@ -16,6 +16,7 @@ struct FileBackupResources: AdminFeature {
     let media: MediaGateway
 
     func add(to router: Router<ResourceContext>) {
+        FileEvacuation(media: media) { try await self.sources() }.answer()
         router.get("/admin/v1/backup/files") { request, _ in
             let sources: FileSources = try await self.sources()
             let slot: Int = try Self.number("slot", of: request, below: sources.ring.slotCount.value)

@@ -62,7 +62,7 @@ struct FileRestorer: Sendable {
         if answers.contains(.refused(.diskFull)) {
             throw Denial(
                 .conflict, "MEDIA_FULL",
-                "the nodes' disks have no room for the files: free space, then run the restore again")
+                "the nodes' disks have no room for the files: free space, then run the command again")
         }
         for case .refused(.wrongOffset) in answers { return 0 }
         throw Denial(

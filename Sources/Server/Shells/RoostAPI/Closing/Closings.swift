@@ -1,0 +1,31 @@
+import RoostCore
+import RoostRegisters
+
+/// The regions that are being closed. Each region has a copy. An entry means nothing once its region is retired.
+package struct Closings: ClusterRecord {
+    package struct Entry: Codable, Equatable, Sendable {
+        /// The name of the region that takes the data.
+        package let into: String
+        /// Whether a whole pass has found nothing to move.
+        package let isEmpty: Bool
+
+        package init(into: String, isEmpty: Bool) { (self.into, self.isEmpty) = (into, isEmpty) }
+    }
+
+    package static let kind: StoredKind = .regionNote
+    package static let key: String = "closings"
+
+    /// By the id of the cluster, so that a restored region is open.
+    private var entries: [String: Entry] = [:]
+
+    package init() {}
+
+    package init(in registers: any RegisterService) async throws(Denial) {
+        self = try await registers.record(Closings.self, key: Self.key) ?? Closings()
+    }
+
+    package subscript(region: ClusterID) -> Entry? {
+        get { entries["\(region)"] }
+        set { entries["\(region)"] = newValue }
+    }
+}

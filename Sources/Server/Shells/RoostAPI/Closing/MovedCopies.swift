@@ -1,0 +1,41 @@
+import Foundation
+import RoostCore
+import RoostRegisters
+
+/// One region's part in the search for the groups and handles of a backup that a closing has moved since.
+package struct MovedCopies: Sendable {
+    package struct Entry: Codable, Equatable, Sendable {
+        let address: String
+        /// The register of a handle. Unlike a group, it can arise in two regions, so only an equal one is a copy.
+        let holder: Data?
+    }
+
+    private let here: any RegisterService
+
+    package init(registers: any RegisterService) { here = registers.local }
+
+    /// The groups and handles that this region has at these addresses.
+    package func entries(at wholes: [Address]) async throws -> [Entry] {
+        try await wholes.filter { $0.kind != .user }.mapSideBySide { whole -> Entry? in
+            if whole.isGroup, let mark = try await here.homeMark(of: whole), mark.stage != .here {
+                return mark.stage == .leaving ? Entry(address: whole.text, holder: nil) : nil
+            }
+            let value: [UInt8] = try await here.perform(.read(whole)).value()
+            return value.isEmpty ? nil : Entry(address: whole.text, holder: whole.isGroup ? nil : Data(value))
+        }.compactMap { $0 }
+    }
+
+    /// Those that this region has too.
+    package func shared(_ theirs: [Entry]) async throws -> [Entry] {
+        try await entries(at: theirs.compactMap { Address($0.address) }).filter(theirs.contains)
+    }
+
+    package func drop(_ entries: [Entry], for home: ClusterID) async throws {
+        _ = try await entries.compactMap { Address($0.address) }.mapSideBySide { whole -> [UInt8] in
+            guard whole.isGroup else { return try await here.update(whole) { _ in [] } }
+            return try await here.update(whole.part(.home)) {
+                HomeMark(version: HomeMark(stored: $0)?.version ?? 0, region: home, stage: .gone).encode()
+            }
+        }
+    }
+}

@@ -1,0 +1,126 @@
+import RoostCore
+import RoostMessages
+import RoostRegisters
+import RoostRing
+import RoostTransport
+
+/// Counts what the registers of this region hold, and moves it to another one. Each step can be repeated.
+///
+/// Users and groups get a fence, and their owners do the rest. Handles and records have no fence, so the
+/// ``ClosingGate`` keeps them still: they are copied, and then emptied.
+package struct RegionEvacuation: Sendable {
+    private static let patience: Duration = .seconds(120)
+
+    private let here: any RegisterService
+    private let there: any RegisterService
+    private let target: ClusterID
+    private let rewind: Restoration?
+    private let end: ContinuousClock.Instant
+
+    /// `registers` must not have the gate. After `end`, it only counts.
+    package init(
+        registers: any RegisterService, to target: ClusterID, rewind: Restoration?,
+        movingUntil end: ContinuousClock.Instant
+    ) {
+        (here, there) = (registers.local, registers.pinned(to: target))
+        (self.target, self.rewind, self.end) = (target, rewind, end)
+    }
+
+    private var moves: Bool { .now < end }
+
+    /// Returns what it has found at these addresses, moved or not.
+    package func take(_ wholes: [Address]) async throws -> RegionStock {
+        try await RegionStock.sum(of: wholes) { whole in
+            if whole.kind == .claim { return try await takeRegister(at: whole) }
+            let count: Int = try await takeHome(of: whole) ? 1 : 0
+            guard whole.isGroup else { return RegionStock(accounts: count) }
+            let identity: RegionStock = try await takeRegister(at: whole.part(.signOn))
+            return try await takeRegister(at: whole.part(.signOnUser)) + identity + RegionStock(groups: count)
+        }
+    }
+
+    /// The same for invitations and reports, which join the target's lists.
+    package func takeLists() async throws -> RegionStock {
+        let now: UInt64 = ExpiryClock.now.milliseconds
+        let invitations: [InvitationStore.Listed] = try await InvitationStore(registers: here).all()
+            .filter { $0.invitation.expiresAtMs > now && $0.invitation.used < $0.invitation.uses }
+        let reports: [MessageReport] = try await ReportStore(registers: here).all()
+        do {
+            for (id, invitation) in invitations where moves {
+                try await InvitationStore(registers: there).add(invitation, id: id, hasShare: false)
+                try await InvitationStore(registers: here).remove([id], of: invitation.inviter)
+            }
+            for report in reports where moves {
+                // No earlier report counts towards the limit of its author.
+                _ = try await ReportStore(registers: there).add(report, release: .highest)
+                try await ReportStore(registers: here).close([report])
+            }
+        } catch let refusal as Denial where refusal == .tooManyInvitations || refusal.kind == .tooMany {
+            throw Denial.badRequest("the other region has no room for more invitations or reports: end some there")
+        }
+        return RegionStock(records: invitations.count + reports.count)
+    }
+
+    /// Returns whether a user or a group was here, or on its way.
+    private func takeHome(of whole: Address) async throws -> Bool {
+        if let mark = try await here.homeMark(of: whole), mark.stage != .here {
+            if mark.isUnderWay, moves { _ = try await settledStage(of: whole) }
+            return mark.isUnderWay
+        }
+        guard try await !here.perform(.read(whole)).value().isEmpty else {
+            if moves, let name = whole.user { try await copyRelease(of: name) }
+            return false
+        }
+        guard moves else { return true }
+        if whole.isGroup, try await !prepare(group: whole) { return true }
+        _ = try await here.perform(.change(whole.part(.home), .home(.leave(for: target))))
+            .value { _ in .changedMeanwhile }
+        // Waiting keeps the fences few, because nobody serves what is behind them.
+        guard try await settledStage(of: whole) == .gone else {
+            throw Denial(.unavailable, .unavailable, "the move of \(whole) was given up")
+        }
+        return true
+    }
+
+    /// Returns false if the group must first begin again after a rewind, of which its next home knows nothing.
+    private func prepare(group: Address) async throws -> Bool {
+        if let rewind, let order = GroupOrder(stored: try await here.perform(.read(group.part(.order))).value()),
+            rewind.outdates(order)
+        {
+            _ = try await here.perform(.change(group, .keep)).value()
+            return false
+        }
+        let settings: GroupSettings? = try await here.record(GroupSettings.self, key: group.text)
+        try await there.update(GroupSettings.self, key: group.text) { $0 = settings }
+        return true
+    }
+
+    private func settledStage(of whole: Address) async throws -> HomeMark.Stage {
+        let deadline: ContinuousClock.Instant = .now + Self.patience
+        while .now < deadline {
+            try await Task.sleep(for: .milliseconds(50))
+            if let mark = try await here.homeMark(of: whole), !mark.isUnderWay { return mark.stage }
+        }
+        throw Denial(.unavailable, .unavailable, "the move of \(whole) has not ended")
+    }
+
+    /// The time of a free name's release ends the former holder's holds on files.
+    private func copyRelease(of name: UserName) async throws {
+        let key: Address = Address(name).part(.released)
+        guard let time = try await here.releaseTime(at: key), try await !there.isFenced(name),
+            try await here.region(of: Address(name)) == nil
+        else { return }
+        try await there.raiseReleaseTime(at: key, to: time)
+    }
+
+    /// A value in the target stays: it is this one, or a later one.
+    private func takeRegister(at key: Address) async throws -> RegionStock {
+        let value: [UInt8] = try await here.perform(.read(key)).value()
+        guard !value.isEmpty else { return RegionStock() }
+        if moves {
+            _ = try await there.update(key) { $0.isEmpty ? value : $0 }
+            _ = try await here.carryOut(.change(key, .replace(value, with: []))).value { _ in .changedMeanwhile }
+        }
+        return RegionStock(records: 1)
+    }
+}

@@ -1,0 +1,39 @@
+/// What only one region has, and the service would lose with it.
+package struct RegionStock: Codable, Equatable, Sendable {
+    /// Deleted ones count, because they keep their names.
+    package var accounts: Int = 0
+    package var groups: Int = 0
+    /// Chat backups and pictures consist of files.
+    package var files: Int = 0
+    /// Handles, invitations, reports, and the records of single sign-on.
+    package var records: Int = 0
+    /// Files without a whole copy, which cannot move. Only an attempt finds them.
+    package var damagedFiles: Int = 0
+
+    package init(accounts: Int = 0, groups: Int = 0, files: Int = 0, records: Int = 0, damagedFiles: Int = 0) {
+        (self.accounts, self.groups, self.files, self.records) = (accounts, groups, files, records)
+        self.damagedFiles = damagedFiles
+    }
+
+    /// Whether nothing is left that can move.
+    package var isEmpty: Bool { self == RegionStock(damagedFiles: damagedFiles) }
+
+    package var text: String {
+        func words(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+        return "\(words(accounts, "account")), \(words(groups, "group")), \(words(files, "file")) and "
+            + words(records, "other record")
+    }
+
+    package static func + (one: RegionStock, other: RegionStock) -> RegionStock {
+        RegionStock(
+            accounts: one.accounts + other.accounts, groups: one.groups + other.groups, files: one.files + other.files,
+            records: one.records + other.records, damagedFiles: one.damagedFiles + other.damagedFiles)
+    }
+
+    /// The sum over elements that are handled side by side.
+    package static func sum<Element: Sendable>(
+        of elements: [Element], _ work: @escaping @Sendable (Element) async throws -> RegionStock
+    ) async throws -> RegionStock {
+        try await elements.mapSideBySide(work).reduce(RegionStock(), +)
+    }
+}

@@ -1,0 +1,167 @@
+"""A region that works is emptied, and switched off."""
+
+import base64
+import concurrent.futures
+import json
+import os
+import unittest.mock
+
+import pytest
+
+from harness import nodes, regions
+from harness.certificates import Authority
+from harness.waiting import PATIENCE, wait_for
+from operators.restoring.case import TUS, admin, ask, copies, upload
+from operators.single_sign_on.provider import CLIENT, SECRET, Provider
+from push.device import frame
+from push.services import encode
+
+from .globe import PASSWORD, Globe, person, post, write
+
+
+def body(number):
+    return base64.b64encode(f"egg {number}".encode()).decode()
+
+
+def send(socket, group, number):
+    """Repeats a message while nobody serves its group, as clients do."""
+    def attempt():
+        write(socket, send={"to": group, "stream": "7", "n": str(number), "body": body(number)})
+        while not {"sent", "error"} & set(answer := json.loads(socket.recv(PATIENCE))):
+            pass
+        assert "sent" in answer or answer["error"]["code"] == "UNAVAILABLE", answer
+        return "sent" in answer
+
+    wait_for(f"message {number} is sent", attempt)
+
+
+class Closing(Globe):
+    def begin(self, *options, size=1):
+        self.europe = self.enterContext(self.cluster(0, *options)).nodes[0]
+        self.asians = self.enterContext(self.cluster(1, *options, size=size)).nodes
+        self.asia = self.asians[0]
+        regions.link(self.europe, self.asia, "asia")
+        regions.wait_until_linked([self.europe, *self.asians])
+        self.ada, self.bob = person(self.europe, "ada"), person(self.asia, "bob", "bob@example.org")
+        self.ada.request("PUT", "/v1/contacts/bob", {})
+        self.group = self.bob.request("POST", "/v1/groups", {"name": "hens", "members": ["ada"]})["group"]
+        self.path = f"/v1/groups/{self.group}"
+
+    def close(self, *words, code=0):
+        return self.operate(self.europe, "region", "close", "asia", "--yes", *words or ["--into", "europe"], code=code)
+
+    def switch_off(self):
+        for node in self.asians:
+            node.kill()
+        self.assertIn("No group and no contact", self.operate(self.europe, "region", "unlink", "asia", "--yes"))
+        regions.wait_until_linked([self.europe])
+        self.bob.node = self.europe
+
+    def test_a_busy_group_keeps_its_order(self):
+        self.begin(size=3)
+        count = 0
+        with self.ada.session() as socket, concurrent.futures.ThreadPoolExecutor() as pool:
+            closing = pool.submit(self.close)
+            while count < 400 and not concurrent.futures.wait([closing], 0.01).done:
+                send(socket, self.group, count := count + 1)
+            closing.result()
+        self.switch_off()
+        with self.ada.session() as socket:
+            send(socket, self.group, count := count + 1)
+        wanted, got = [body(number + 1) for number in range(count)], []
+        with self.bob.session() as socket:
+            while wanted[-1] not in got:
+                message = frame(socket, "message")
+                write(socket, ack={"device": message["device"], "stream": message["stream"], "upTo": message["n"]})
+                got.append(message["body"])
+        # The first is the event of the group's creation.
+        self.assertEqual(got[1:], wanted)
+
+    @pytest.mark.needs("openssl")
+    def test_all_that_it_had_stays_and_nothing_new_arises(self):
+        authority, secret = Authority(self.folder), self.folder / "secret"
+        self.enterContext(unittest.mock.patch.dict(os.environ, SSL_CERT_FILE=authority.certificate))
+        provider = self.enterContext(Provider(self.port + 90, authority.issue("provider")))
+        secret.touch(0o600)
+        secret.write_text(SECRET)
+        self.begin("--oidc-issuer", provider.issuer, "--oidc-client-id", CLIENT, "--oidc-client-secret", str(secret))
+        europe, asia, ada, bob = self.europe, self.asia, self.ada, self.bob
+
+        def sign_on(node):
+            key = encode(nodes.RANDOM.randbytes(32))
+            code = provider.authorize(post(node, "sso/start", secret=key)["url"], "4711")
+            return post(node, "sso/finish", secret=key, code=code)
+
+        post(asia, "sso/users", ticket=sign_on(asia)["ticket"], name="olga")
+        paths = [nodes.random_file(self.folder, size) for size in (9, nodes.MIB + 7)]
+        files = [upload(asia, bob.token, path) for path in paths]
+        # A reader's copy would end after three days.
+        ask(europe, f"GET /v1/media/{files[0]}", ada.token)
+        wait_for("the copy", lambda: copies([europe], files[0]))
+        bob.request("PATCH", self.path, {"description": "Eggs"})
+        link = bob.request("POST", f"{self.path}/link")["secret"]
+        bob.request("POST", "/v1/reports", {"user": "ada", "text": "rude"})
+        invitation = admin(asia, "invitations", {})["code"]
+        for name in "deleted", "free":
+            person(asia, name)
+            self.operate(asia, "user", "delete", name, "--yes")
+        self.operate(asia, "user", "release", "free", "--yes")
+
+        stock = "3 accounts, 1 group, 2 files and 5 other records"
+        self.assertIn(stock, self.close("--into", "europe", "--dry-run"))
+        self.assertIn(stock, self.operate(europe, "region", "unlink", "asia", "--yes", code=1))
+        self.assertIn("into itself", self.close("--into", "asia", code=1))
+        # One pass, and then both regions crash.
+        self.assertFalse(admin(asia, "regions/close", {"name": "asia", "into": "europe"})["closed"])
+        for node in europe, asia:
+            node.kill()
+            node.start()
+            node.wait_until_ready()
+        regions.wait_until_linked([europe, asia])
+        self.assertIn("not empty yet", self.operate(europe, "region", "list"))
+        self.assertEqual(bob.request("POST", "/v1/groups", {"name": "owls"}), "UNAVAILABLE")
+        for node, name in (asia, "late"), (europe, "free"):
+            self.assertEqual(post(node, "users", name=name, password=PASSWORD), "UNAVAILABLE")
+        terms = TUS | {"Upload-Length": 9, "Upload-Metadata": f"id {base64.b64encode(files[0].encode()).decode()}"}
+        self.assertEqual(ask(asia, "POST /v1/media", ada.token, headers=terms).status, 503)
+        self.assertIn("being closed", self.operate(asia, "user", "move", "ada", "--region", "asia", code=1))
+        self.assertIn("being closed", self.operate(asia, "region", "close", "europe", "--into", "asia", code=1))
+        early = person(europe, "early")
+        self.assertIn("can be switched off", self.close())
+        self.switch_off()
+
+        for file, path in zip(files, paths, strict=True):
+            self.assertTrue(ask(europe, f"GET /v1/media/{file}", ada.token).content == path.read_bytes())
+            self.assertIsNone(bob.request("DELETE", f"/v1/media/{file}"))
+        early.request("POST", f"{self.path}/join", {"secret": link})
+        self.assertEqual(early.request("GET", self.path)["description"], "Eggs")
+        self.assertEqual(early.request("PUT", "/v1/me/email", {"email": "bob@example.org"}), "EMAIL_TAKEN")
+        self.assertEqual(post(europe, "users", name="deleted", password=PASSWORD), "NAME_TAKEN")
+        self.assertEqual(post(europe, "users", name="free", password=PASSWORD, invitation=invitation)["user"], "free")
+        self.assertEqual(sign_on(europe)["user"], "olga")
+        self.assertIn("rude", self.operate(europe, "reports"))
+
+    def test_an_earlier_backup_brings_no_second_group_and_a_group_can_return(self):
+        self.begin()
+        self.operate(self.asia, "backup", self.asia.folder / "backups", "--pace", 100)
+        self.close()
+        self.close("--cancel")
+        self.assertIn("group", self.bob.request("POST", "/v1/groups", {"name": "owls"}))
+        self.bob.request("PATCH", self.path, {"name": "geese"})
+        self.restore(self.asia)
+        self.link(self.europe, self.asia, "asia")
+        self.asia.wait_until_ready()
+        regions.wait_until_linked([self.europe, self.asia])
+        self.assertEqual(self.bob.request("GET", self.path)["name"], "geese")
+        self.assertIn("0 accounts, 0 groups, 0 files and 0 other", self.close("--into", "europe", "--dry-run"))
+
+        self.operate(self.asia, "region", "close", "europe", "--into", "asia", "--yes")
+        for node in self.europe, self.asia:
+            node.kill()
+        self.asia.start()
+        self.asia.wait_until_ready()
+        self.ada.node = self.asia
+        self.assertEqual(self.bob.request("GET", self.path)["name"], "geese")
+        self.ada.send(self.group)
+        with self.bob.session() as socket:
+            wait_for("the message", lambda: frame(socket, "message")["body"] == "aGk=")
