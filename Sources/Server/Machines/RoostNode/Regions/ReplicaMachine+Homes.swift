@@ -75,6 +75,8 @@ extension ReplicaMachine {
 
     // MARK: Moves
 
+    func isFenced(_ whole: Address) -> Bool { accounts.isFenced(whole) }
+
     mutating func takeUnfinishedMoves() -> [(user: Address, stage: HomeMark.Stage)] {
         exchange(&homes.unfinished, with: [])
     }

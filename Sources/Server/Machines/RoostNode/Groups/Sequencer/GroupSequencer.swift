@@ -167,7 +167,7 @@ struct GroupSequencer: Sendable {
         for (group, work) in groups.elements.filter({ $0.value.round == nil && now >= $0.value.checkAt }) {
             let (isPending, generation) = (replica.hasPendingWork(group), replica.generation(of: group))
             guard let rank = view.rank(for: group), isPending || work.hasNewWork || work.progress.isOpen,
-                !replica.accounts.isFenced(group)
+                !replica.isFenced(group)
             else {
                 forget(group)
                 continue
