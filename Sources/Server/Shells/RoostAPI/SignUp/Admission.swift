@@ -160,15 +160,21 @@ public struct Admission: Sendable {
             guard error == .nameTaken, try await access.account(named: account.name)?.password == account.password
             else { throw error }
         }
-        do {
-            // The former holder may have lived in another region, and an earlier one in this.
-            if let time = try await noteLossOfMover(account.name, after: released) ?? released {
-                try await registers.raiseReleaseTime(at: Address(account.name).part(.released), to: time)
-            }
-        } catch {
-            // The account exists, so the sign-up has succeeded.
-        }
+        await dateRelease(of: account.name, after: released)
         await onCreated(account.name)
+    }
+
+    /// The former holder may have lived in another region, and an earlier one in this. Only the creation of the account
+    /// decides which region needs the time.
+    private func dateRelease(of name: UserName, after released: WallTime?) async {
+        for _ in 0..<3 {
+            do {
+                guard let time = try await noteLossOfMover(name, after: released) ?? released else { return }
+                return try await registers.raiseReleaseTime(at: Address(name).part(.released), to: time)
+            } catch {
+                // The account exists, so the sign-up has succeeded.
+            }
+        }
     }
 
     /// A restore frees the name of somebody who had moved in since the backup, but the former home's logs may have
