@@ -42,7 +42,12 @@ extension UserCommand {
     struct Release: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "release", abstract: "Give the name of a deleted account out again.",
-            discussion: "The name leaves everybody's contacts. People who knew it are warned of its next owner.")
+            discussion: """
+                The name leaves everybody's contacts. People who knew it are warned of its next owner.
+
+                It also frees the name of somebody who had moved into a region that is now unlinked. That name leaves \
+                its groups too.
+                """)
 
         private struct Answer: Codable {
             let user: String

@@ -20,9 +20,11 @@ package struct StrandedName: Sendable {
     package func bring(into own: ClusterID, at slot: Slot) async throws {
         let here: any RegisterService = registers.local
         let before: HomeMark? = try await here.homeMark(of: name)
+        // Before the marks: once a rival has freed the name, they keep this attempt away from the next holder.
+        let isVacant: Bool = try await AccountAccess(registers: registers).account(named: name) == nil
         let marks: [HomeMark] = try await registers.homeMarks(of: name)
         guard let lost = registers.lostHome(among: marks) else { return }
-        if try await AccountAccess(registers: registers).account(named: name) == nil {
+        if isVacant {
             let era = HomeEra(after: marks)
             // It names the lost region, so the name is still stranded after an interruption.
             let arrival = HomeMark(version: era.firstVersion, region: lost, stage: .arriving)
