@@ -7,6 +7,8 @@ import re
 import subprocess
 import time
 
+import pytest
+
 from harness.people import Chat
 from harness.regions import peer_address, wait_until_linked
 from harness.waiting import wait_for
@@ -347,6 +349,15 @@ class LostRegion(Globe):
         self.move("europe")
         self.expect_no_heritage(former, later, self.asia)
 
+    @pytest.mark.long
+    def test_a_next_holder_whom_a_closing_moves_to_the_former_home_inherits_nothing_from_its_log(self):
+        self.back_up()
+        former = self.emigrate()
+        self.come_back()
+        later = person(self.europe, "mover")
+        self.operate(self.europe, "region", "close", "asia", "--into", "europe", "--yes")
+        self.expect_no_heritage(former, later, self.asia)
+
     def test_the_name_of_who_has_moved_into_an_unlinked_region_is_free_once_the_loss_is_accepted(self):
         former = self.emigrate()
         west = found(self.ada, former)
@@ -356,6 +367,7 @@ class LostRegion(Globe):
         self.assertEqual(members(self.ada, west), ["ada"])
         self.expect_no_heritage(former, person(self.europe, "mover"))
 
+    @pytest.mark.long
     def test_any_region_releases_a_stranded_name_that_no_loss_lists(self):
         africa = self.add_africa()
         former = self.emigrate()
@@ -366,6 +378,7 @@ class LostRegion(Globe):
         self.operate(africa, "user", "release", "mover", "--yes")
         self.expect_no_heritage(former, person(self.europe, "mover"), africa)
 
+    @pytest.mark.long
     def test_a_name_that_has_only_passed_through_an_unlinked_region_is_free_after_its_release(self):
         africa = self.add_africa()
         self.emigrate()

@@ -22,6 +22,21 @@ struct HomeEraTests {
         #expect(try move([bob: state(5, 1)], in: HomeEra(of: mark(3))) == [bob: state(5 + 1 << 32, 1)])
     }
 
+    @Test func aGroupGetsNoRegistersOfAUser() throws {
+        let group = try #require(Address("~5f0c2a91d3e4b687"))
+        let keys = HomeEra(after: [mark(1)]).arriving([group: state(5, 1)], of: group).map { $0.key }
+        #expect(keys == [group])
+    }
+
+    @Test func aRepeatedCopyKeepsWhatWasWrittenSinceTheFirst() throws {
+        let bob = try #require(Address("bob"))
+        let era = HomeEra(after: [mark(1)])
+        let first = try move([bob: state(5, 1)], in: era)
+        let second = try move([bob: state(6, 2), bob.part(.people): state(1, 3)], in: era)
+        let merged = first.merging(second) { $0.merged(with: $1) }
+        #expect([bob, bob.part(.people)].map { merged[$0]?.value } == [[2], [3]])
+    }
+
     @Test func aNewEraLeavesOnlyTheReleaseOfAHolderWhoHasOftenMoved() throws {
         let bob = try #require(Address("bob"))
         let keys = [bob, bob.part(.people), bob.part(.keys), bob.chainPage(63), bob.part(.released)]

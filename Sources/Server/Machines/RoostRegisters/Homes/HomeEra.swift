@@ -26,7 +26,7 @@ public struct HomeEra: Sendable {
 
     private var floor: Ballot { Ballot(round: number * Self.rounds, proposer: Ballot.zero.proposer) }
 
-    /// A user's registers as the new home must store them, by address.
+    /// The registers of a user or a group as the new home must store them, by address.
     public func arriving(_ registers: [Address: RegisterState], of user: Address)
         -> [(key: Address, value: RegisterState)]
     {
@@ -53,7 +53,7 @@ public struct HomeEra: Sendable {
 
     /// Empties all that a release does.
     private func blanks(of user: Address) -> [Address: RegisterState] {
-        guard number > 0 else { return [:] }
+        guard number > 0, user.kind == .user else { return [:] }
         let parts: [Address] = StoredKind.allCases.filter { $0.rules.release == .empty }.map { user.part($0) }
         let pages: [Address] = (0..<Limits.chainEntriesMax / ChainPage.entryCount).map(user.chainPage)
         // The time of a release there must stay, because it hides the mailbox of that holder.

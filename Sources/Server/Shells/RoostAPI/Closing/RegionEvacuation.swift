@@ -13,17 +13,18 @@ package struct RegionEvacuation: Sendable {
 
     private let here: any RegisterService
     private let there: any RegisterService
-    private let target: ClusterID
+    private let departure: HomeDeparture
     private let rewind: Restoration?
     private let end: ContinuousClock.Instant
 
     /// `registers` must not have the gate. After `end`, it only counts.
     package init(
-        registers: any RegisterService, to target: ClusterID, rewind: Restoration?,
+        registers: any RegisterService, from own: ClusterID, to target: ClusterID, rewind: Restoration?,
         movingUntil end: ContinuousClock.Instant
     ) {
         (here, there) = (registers.local, registers.pinned(to: target))
-        (self.target, self.rewind, self.end) = (target, rewind, end)
+        departure = HomeDeparture(registers: registers, from: own, to: target)
+        (self.rewind, self.end) = (rewind, end)
     }
 
     private var moves: Bool { .now < end }
@@ -73,8 +74,12 @@ package struct RegionEvacuation: Sendable {
         }
         guard moves else { return true }
         if whole.isGroup, try await !prepare(group: whole) { return true }
-        _ = try await here.perform(.change(whole.part(.home), .home(.leave(for: target))))
-            .value { _ in .changedMeanwhile }
+        // A closing refuses nodes of release 0.7.
+        switch await departure.begin(whole, knowsEras: { true }) {
+        case .begun: break
+        case .busy: return true
+        case .silentHome, .silentTarget: throw Denial.unavailable
+        }
         // Waiting keeps the fences few, because nobody serves what is behind them.
         guard try await settledStage(of: whole) == .gone else {
             throw Denial(.unavailable, .unavailable, "the move of \(whole) was given up")

@@ -166,8 +166,8 @@ struct RegionCloser: Sendable {
         let rewind: Restoration? = RingTable(try await control.ring()).rewind
         if question.moves, try await Closings(in: control.registers)[calls.own] == nil { throw Self.cancelled }
         let evacuation = RegionEvacuation(
-            registers: control.registers(isGated: false), to: try question.partner(in: calls).id, rewind: rewind,
-            movingUntil: question.end(after: .seconds(120)))
+            registers: control.registers(isGated: false), from: calls.own, to: try question.partner(in: calls).id,
+            rewind: rewind, movingUntil: question.end(after: .seconds(120)))
         let lists: RegionStock = question.cursor == 0 ? try await evacuation.takeLists() : RegionStock()
         return ClosingPage(found: try await evacuation.take(wholes) + lists, next: next)
     }

@@ -106,31 +106,16 @@ struct RegionResources: AdminFeature {
         let busy = Denial(.conflict, "MOVING", "another move of \(name) is under way: wait for its end")
         guard answer.movingTo == nil else { throw busy }
         guard try await Closings(in: registers)[target.id] == nil else { throw Denial.closing(target.name) }
-        // The fence stops the user's messages, so it is not set for a move that cannot begin.
-        let mark: Address = Address(name).part(.home)
-        guard case .value(let known) = await registers.perform(.inRegion(target.id, mark, nil)) else {
-            throw Denial.retry("region \(target.name) does not answer: see roost region list")
+        let outcome: HomeDeparture.Outcome = try await HomeDeparture(
+            registers: registers, from: region.id, to: target.id
+        )
+        .begin(Address(name)) { try await desk.restoration.loss.findsLostNames(region) }
+        switch outcome {
+        case .begun: return HomeAnswer(user: name.text, home: region.name, movingTo: target.name)
+        case .busy: throw busy
+        case .silentHome: throw Denial.retry("region \(region.name) does not answer: retry")
+        case .silentTarget: throw Denial.retry("region \(target.name) does not answer: see roost region list")
         }
-        if let known = HomeMark(stored: known) { try await beginEra(at: mark, in: region, after: known) }
-        switch await registers.perform(.inRegion(region.id, mark, .home(.leave(for: target.id)))) {
-        case .value: return HomeAnswer(user: name.text, home: region.name, movingTo: target.name)
-        case .refused: throw busy
-        case .unavailable, .outcomeUnknown: throw Denial.retry("region \(region.name) does not answer: retry")
-        }
-    }
-
-    /// Prepares a move into a region whose logs may still have the name. Release 0.7 knows no eras, and all owners must
-    /// copy a user alike.
-    private func beginEra(at key: Address, in home: Region, after known: HomeMark) async throws {
-        guard try await desk.restoration.loss.findsLostNames(home) else { return }
-        let failure = Denial.retry("\(key.whole) is moving, or region \(home.name) does not answer: retry")
-        guard case .value(let stored) = await registers.perform(.inRegion(home.id, key, nil)),
-            case let own = HomeMark(stored: stored), own?.stage ?? .here == .here
-        else { throw failure }
-        let first = HomeMark(
-            version: HomeEra(after: [known, own ?? known]).firstVersion, region: home.id, stage: .here)
-        guard case .value = await registers.perform(.inRegion(home.id, key, .replace(stored, with: first.encode())))
-        else { throw failure }
     }
 
     /// Takes a name that is being released out of the other regions' contacts. Returns how many had it.
