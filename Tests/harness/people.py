@@ -3,6 +3,7 @@
 import base64
 import json
 import os
+import re
 import socket
 import struct
 import subprocess
@@ -11,7 +12,7 @@ import urllib.parse
 
 from . import nodes
 from .plaintext import masked
-from .waiting import PATIENCE
+from .waiting import PATIENCE, wait_for
 
 
 class Chat:
@@ -36,6 +37,18 @@ class Chat:
 
     def enter(self, *lines):
         self.process.stdin.write("".join(f"{line}\n" for line in lines).encode())
+
+    def trust(self, name):
+        """Answers a warning, and again if another one had come before it."""
+        def answers():
+            return re.findall("no longer wait|changed since the warning", self.output.read_text())
+
+        def is_taken():
+            count = len(answers())
+            self.enter(f"/trust {name}")
+            return wait_for("an answer to /trust", lambda: answers()[count:]) == ["no longer wait"]
+
+        wait_for(f"{name} is trusted", is_taken)
 
     def prints(self, text):
         deadline = time.monotonic() + PATIENCE

@@ -88,10 +88,19 @@ def test_a_device_that_a_replaced_code_adds_gets_nothing_until_people_agree(stor
         assert not any(text in added.output.read_text() for text in ("secret", "for the known devices"))
         assert "✓ bob< secret" not in story.alice.output.read_text()
 
-        bob.enter("/trust bob")
-        bob.prints("no longer wait")
+        bob.trust("bob")
+        # The chain changes between her warning and her answer.
+        warnings = story.alice.output.read_text().count(WARNING)
+        leave(bob)
+        story.recovery("first", "new")
+        story.alice.enter("/safety bob")
+        wait_for("the next warning", lambda: story.alice.output.read_text().count(WARNING) > warnings)
         story.alice.enter("/trust bob")
+        story.alice.prints("changed since the warning")
+        assert "secret" not in added.output.read_text()
+        story.alice.trust("bob")
         story.alice.prints("it is me")
         added.prints("secret")
-        story.talk(bob, "afterwards")
+        with story.chat("first") as again:
+            story.talk(again, "afterwards")
         added.prints("she to club afterwards")

@@ -85,11 +85,11 @@ def test_messages_to_a_former_holder_wait_for_the_person(start_cluster, person, 
         assert "secret" not in former.output.read_text()
         assert not any("✓ erin< secret" in chat.output.read_text() for chat in (alice, bob, tablet))
 
-        bob.enter("/trust erin")
+        bob.trust("erin")
         former.prints("bob> secret")
         bob.prints("it is me")
         assert "alice> secret" not in former.output.read_text()
-        tablet.enter("/trust erin")
+        tablet.trust("erin")
         former.prints("alice> secret")
         assert "greets the later one" not in former.output.read_text()
 

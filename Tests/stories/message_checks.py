@@ -78,7 +78,9 @@ def ticks(world):
                 yield Finding("no tick of a group's message is false", detail)
             if reader not in message.at_risk:
                 yield Finding(TOLD_RULE, detail)
-            elif "restored from a backup" not in sender.output().partition(message.text)[2]:
+            elif not re.search(
+                    f"restored from a backup|lost your messages to {reader.name},",
+                    sender.output().partition(message.text)[2]):
                 yield Finding("a sender is told of the restore that lost a message", detail)
 
 

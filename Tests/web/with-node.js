@@ -12,6 +12,7 @@ try {
     await import("./device/linking.test.js");
     await import("./device/groups.test.js");
     await import("./device/attacks.test.js");
+    await import("./device/lost-changes.test.js");
     await import("./device/going-back.test.js");
     await import("./device/sending-again.test.js");
     await import("./device/swift.test.js");

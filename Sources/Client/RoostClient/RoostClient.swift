@@ -44,6 +44,7 @@ public actor RoostClient {
     var readerCheck = ReaderCheck()
     /// The safety numbers that the app has got, by user.
     var shownNumbers: [UserName: SafetyNumber] = [:]
+    var questions: TrustQuestions = TrustQuestions()
     var lastDelay: (reason: String, at: Instant)?
     /// The tasks that wait for the next step or event.
     var waiters: [CheckedContinuation<Void, Never>] = []

@@ -1,4 +1,4 @@
-import { day, second } from "./state.js";
+import { day, groupOf, second } from "./state.js";
 
 // Sent messages, kept for readers who could not decrypt them.
 
@@ -14,6 +14,17 @@ export function keepCopy(state, copy) {
 }
 
 /**
+ * Those to whom a message was written, and who are no longer in its group.
+ *
+ * @param {State} state
+ * @param {import("./state.js").Copy} copy
+ */
+export function formerMembers(state, { to, readers, latecomers = [] }) {
+    const present = new Set([...(groupOf(state, to)?.members.members ?? readers), ...latecomers]);
+    return readers.filter((user) => !present.has(user));
+}
+
+/**
  * A copy leaves only under its id, and only if all who would get it were meant to. Otherwise its draft is refused.
  *
  * @param {State} state
@@ -22,10 +33,13 @@ export function keepCopy(state, copy) {
  * @param {(view: import("./state.js").View) => Promise<string>} compare Readers would warn of a view that differs.
  * @returns {Promise<{ seed?: import("./state.js").Seed } | undefined>} The seed to use again, if the draft may leave.
  */
-export async function admit(state, { id, turn, seed }, users, compare) {
+export async function admit(state, { id, to, turn, seed }, users, compare) {
     const fits = turn && seed && ["same", "older"].includes(await compare(seed.view));
     if (turn !== "again") return fits ? { seed } : {};
     const copy = state.copies.get(id);
+    for (const user of copy ? formerMembers(state, copy) : []) {
+        if (state.mayRepeat(`left ${to} ${user}`, day)) state.tell(to, user, { event: "readerLeft" });
+    }
     const readers = new Set(copy?.readers.filter((user) => !copy.latecomers?.includes(user)));
     return fits && users.every((user) => readers.has(user)) ? { seed } : refuseCopy(state, id);
 }

@@ -1,5 +1,5 @@
 import { formats, readBody } from "../encryption/body.js";
-import { fromBase64 } from "../encryption/bytes.js";
+import { fromBase64, utf8 } from "../encryption/bytes.js";
 import { changeMembers, enterGroup, withConfirmed } from "../encryption/members.js";
 import { addReaders } from "./copies.js";
 import { refuseDrafts, write } from "./drafts.js";
@@ -11,6 +11,9 @@ import { codeOf, groupOf, isKnown, minute } from "./state.js";
 /** @typedef {import("./state.js").State} State */
 /** @typedef {import("./state.js").Incoming} Incoming */
 /** @typedef {import("../encryption/members.js").Members} Members */
+
+/** Names in one warning of lost removals. */
+const returnedMax = 100;
 
 /** @param {unknown} name */
 const isName = (name) => typeof name === "string" && /^[a-z0-9._-]{1,64}$/.test(name);
@@ -99,7 +102,10 @@ function isForUs(state, body) {
 /** @param {State} state @param {Incoming} incoming */
 export async function takeEvent(state, { to: name, body, place }) {
     const event = readEvent(body);
-    if (event.event === "restored") return takeRestored(state, name, event);
+    if (event.event === "restored") {
+        await takeRestored(state, name, event);
+        return warnOfReturns(state, name, event.savedVersion);
+    }
     const { signed, list: _, ...shown } = event;
     const { user } = state;
     const { version, by, invitedAt } = event;
@@ -213,7 +219,12 @@ async function takeShown(state, name, version, members, openLink) {
     const byLink = (letsNobodyIn && !openLink) || (known?.agreed && known.openLink);
     const list = await enterGroup({ user, group: name, version, openLink, members, before, byLink });
     if (known) state.groups.change(name, { before, strangers: [] });
-    replaceList(state, { ...list, leftAt: known?.leftAt });
+    const returned = known?.returned?.filter((one) => members.includes(one));
+    const leftAt = new Map(known?.leftAt);
+    for (const one of known?.members ?? []) {
+        if (!members.includes(one) || returned?.includes(one)) leftAt.set(one, Math.max(version, known?.version ?? 0));
+    }
+    replaceList(state, { ...list, leftAt, returned });
     for (const { id, to } of state.drafts.all) if (to === name) state.drafts.change(id, { version: 0 });
 }
 
@@ -226,6 +237,8 @@ async function takeShown(state, name, version, members, openLink) {
  */
 async function takeRestored(state, name, { version, savedVersion, list, hasLink }) {
     state.updates.push({ type: "restored", chat: name, lostMs: state.self.lostMs ?? [] });
+    // No device can know that it has seen all removals.
+    state.tell(name, state.user, { event: "restored" });
     const known = groupOf(state, name)?.members;
     if (!known || !list || version <= known.version) return;
     await takeShown(state, name, version, list, hasLink === true);
@@ -239,10 +252,55 @@ async function takeRestored(state, name, { version, savedVersion, list, hasLink 
     }
 }
 
+/**
+ * Stops writing to a group whose list may have removed people again. Each counts once, so the person's answer lasts.
+ *
+ * @param {State} state
+ * @param {string} name
+ * @param {string[]} users
+ * @returns {string[]} Those who were not known as such.
+ */
+function doubt(state, name, users) {
+    const { members: list, before } = groupOf(state, name) ?? {};
+    if (!list || !before) return [];
+    const leftAt = new Map(list.leftAt);
+    const added = list.members
+        .filter((one) => one !== state.user && users.includes(one) && (leftAt.get(one) ?? 0) < list.since);
+    if (added.length === 0) return [];
+    for (const one of added) leftAt.set(one, list.since);
+    const trusted = (list.agreed ? list.members : list.trusted).filter((one) => !added.includes(one));
+    const members = { ...list, agreed: false, trusted, leftAt, returned: [...(list.returned ?? []), ...added] };
+    state.groups.change(name, { members, before: { ...(list.agreed ? list : before), members: trusted } });
+    return added;
+}
+
+/** @param {State} state @param {string} to A restored group. @param {number} savedVersion That of the backup. */
+function warnOfReturns(state, to, savedVersion) {
+    const list = groupOf(state, to)?.members;
+    const users = list?.members
+        .filter((one) => (list.leftAt?.get(one) ?? 0) > savedVersion && !list.trusted.includes(one));
+    if (!users?.length) return;
+    doubt(state, to, users);
+    announce(state, to, users.slice(0, returnedMax));
+}
+
+/** @param {State} state @param {string} to @param {string[]} returned Without any, the own devices have changed. */
+function announce(state, to, returned) {
+    const id = state.takeId();
+    state.drafts.set(id, { id, to, json: utf8(returned.join(" ")), isAnnouncement: true });
+}
+
+/** @param {State} state @param {Incoming} incoming */
+export function takeAnnouncement(state, { to, body, place }) {
+    if (body.length === 1) return outdate(state, place.author);
+    const members = doubt(state, to, new TextDecoder().decode(body.subarray(1)).split(" ", returnedMax));
+    return members.length > 0 ? state.tell(to, state.user, { event: "returned", members }) : undefined;
+}
+
 /** @param {State} state @param {string} name */
 export function agreeToGroup(state, name) {
     const group = groupOf(state, name);
-    if (group) state.groups.change(name, { members: { ...group.members, agreed: true } });
+    if (group) state.groups.change(name, { members: { ...group.members, agreed: true, returned: [] } });
 }
 
 /**
@@ -264,7 +322,6 @@ export async function announceDevices(state) {
     for (const [to, { announced, hasLeft }] of state.groups.entries) {
         if (hasLeft || announced === length) continue;
         state.groups.change(to, { announced: length });
-        const id = state.takeId();
-        state.drafts.set(id, { id, to, json: new Uint8Array(), isAnnouncement: true });
+        announce(state, to, []);
     }
 }

@@ -3,9 +3,9 @@ import { toBase64 } from "../encryption/bytes.js";
 import { openMessage } from "../encryption/message.js";
 import { placeOf } from "../history/entry.js";
 import { write } from "./drafts.js";
-import { fetchGroup, fetchKeys, outdate } from "./fetching.js";
+import { fetchGroup, fetchKeys } from "./fetching.js";
 import { takeLostIdentities } from "./going-back.js";
-import { neededForGroup, takeEvent } from "./groups.js";
+import { neededForGroup, takeAnnouncement, takeEvent } from "./groups.js";
 import { takeVerified } from "./keys.js";
 import { keepUnread, resend, showInstead, takeResent } from "./repair.js";
 import { idOf, takeReport } from "./reports.js";
@@ -106,7 +106,7 @@ async function open(state, incoming) {
     if (place.author === state.user && device === state.own.device) {
         return void state.updates.push({ type: "returned", place });
     }
-    if (isGroup(to) && body[0] === formats.devices) return outdate(state, place.author);
+    if (isGroup(to) && body[0] === formats.devices) return takeAnnouncement(state, incoming);
     if (body[0] !== formats.person && body[0] !== formats.group) return showInstead(state, incoming, "unknown");
     let opened;
     try {

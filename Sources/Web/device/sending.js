@@ -61,7 +61,8 @@ export async function sealDrafts(state, isPaused, post) {
         if (draft.isAnnouncement || draft.isReport) {
             state.drafts.change(draft.id, { posted: { message: "", readers: [] } });
             if (draft.isReport) awaitEcho(state, draft.to, draft.json);
-            post(draft, { body: draft.isReport ? draft.json : Uint8Array.of(formats.devices), kind: "CONTROL" });
+            const body = draft.isReport ? draft.json : Uint8Array.of(formats.devices, ...draft.json);
+            post(draft, { body, kind: "CONTROL" });
             continue;
         }
         // Keys overtake the messages that wait for them.

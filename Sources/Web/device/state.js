@@ -32,7 +32,7 @@ export const inParts = (items, size) =>
  * @property {Reader[]} [only] Only these devices get it.
  * @property {number} [waitsUntilMs] How long it waits for their prekeys. Otherwise it is dropped without them.
  * @property {boolean} [renew] It begins new sessions.
- * @property {boolean} [isAnnouncement] It tells a group that the devices of this account have changed.
+ * @property {boolean} [isAnnouncement] It tells a group of changed devices, or of the returned members in `json`.
  * @property {boolean} [isReport] `json` is the body of a report, which is not encrypted.
  * @property {boolean} [isForgotten] It has left the history, so no copy is kept.
  * @property {number} [version] Of the member list that this device must know first.

@@ -1,4 +1,5 @@
-import { isRecoveryCode } from "../encryption/chain.js";
+import { toBase64 } from "../encryption/bytes.js";
+import { head, isRecoveryCode } from "../encryption/chain.js";
 
 /**
  * What the screens show about keys. It contains no secret.
@@ -14,12 +15,17 @@ import { isRecoveryCode } from "../encryption/chain.js";
  *     | "membersUnconfirmed" | "noKeys">} held Why messages wait, by conversation.
  * @property {Map<string, string[]>} strangers People who were not added by a member, by group.
  * @property {Map<string, string[]>} unconfirmed The lists that the person is asked to agree to, by group.
+ * @property {[string, string][]} [waiting] People, each with the hash of an identity or chain that waits.
  * @property {number[]} [lostMs] The time from the server's last restored backup to its restore.
  * @property {boolean} [isRestoreNew] A restore has lost something, and the person has not read of it yet.
  * @property {number} [lostSinceMs] The start of that loss.
  * @property {number} [repairs] How many member lists wait for their repair.
  * @property {number} clockMs How far the nodes' clock is ahead of this one.
  */
+
+/** @param {import("./state.js").Person} [person] @returns {string} The hash of what an agreement would take. */
+export const waitingKeys = ({ newIdentity, offered } = {}) =>
+    newIdentity ?? (offered ? toBase64(head(offered.chain)) : "");
 
 /** @returns {Trust} */
 export const noTrust = () => ({
@@ -51,5 +57,10 @@ export function trustOf({ user, self, contacts, people, groups, drafts, link }) 
     const { standing, clockMs, lostMs, isRestoreNew, lostSinceMs } = self;
     const restore = (lostMs ?? self.restores)
         && { lostMs, isRestoreNew, lostSinceMs, repairs: groups.all.filter(({ repair }) => repair).length };
-    return { standing, devices, newDevices, verified, held, strangers, unconfirmed, clockMs, ...restore, ...recovery };
+    /** @type {Trust["waiting"]} */
+    const waiting = [...held.keys()].map((name) => [name, waitingKeys(people.get(name))]);
+    return {
+        standing, devices, newDevices, verified, held, strangers, unconfirmed, clockMs, ...restore, ...recovery,
+        ...(held.size > 0 && { waiting }),
+    };
 }

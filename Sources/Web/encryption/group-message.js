@@ -81,7 +81,7 @@ export async function openGroupMessage(message) {
     const payloadKey = await openKey(step.key, payload, sealed, start);
     const { view, content } = await openPayload(payloadKey, { from, device, to: members.group }, payload);
     const agreement = await compareMembers(view, chain, members);
-    const isConfirmed = agreement === "same" && members.trusted.includes(from);
+    const isConfirmed = agreement === "same" && members.trusted.includes(from) && !members.returned?.length;
     return {
         id: await messageId(payload),
         content: openContent(content, lifetimeS),

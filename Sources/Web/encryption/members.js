@@ -14,6 +14,7 @@ import { Refused } from "./refused.js";
  * @property {Map<number, Uint8Array>} hashes The hash of each version that this client has seen.
  * @property {boolean} agreed Until this is true, say nothing in the group.
  * @property {string[]} trusted People whose view of the list counts while it is not agreed.
+ * @property {string[]} [returned] Members whose removal a restore has undone. Only the person can agree to them.
  * @property {number} since The version from which this device has seen every change.
  * @property {Map<string, number>} [leftAt] The version at which a person last left. Older invitations do not count.
  */
@@ -122,10 +123,13 @@ export async function changeMembers(members, { version, added = [], removed = []
         const isValid = signer && members.members.includes(signer.chain.user) && (await (isInvited
             ? isSigned(signer, invitation(group, invitedAt, added[0]), "Roost 1 invitation")
             : isSigned(signer, await membersHash(group, version, isOpen, after))));
-        if (!isValid) {
+        // A new device replays changes that lost ones have signed. Asking the person stops no group that works.
+        const asks = signer && (!members.agreed || members.members.length === 1)
+            && !(signer.chain.devices.get(signer.device) ?? signer.chain.removed.get(signer.device));
+        if (!isValid && !asks) {
             after = after.filter((name) => members.members.includes(name));
             isOpen = false;
-        } else if (isInvited && invitedAt < members.since) {
+        } else if (asks || (isInvited && invitedAt < members.since)) {
             // The person may have been removed since, before this device had a list. A member must confirm the new one.
             const trusted = members.agreed ? members.members : members.trusted;
             members = { ...members, agreed: false, trusted, hashes: new Map() };
@@ -135,8 +139,9 @@ export async function changeMembers(members, { version, added = [], removed = []
     hashes.delete(version - versionsMax);
     const leftAt = new Map(members.leftAt);
     for (const name of removed) if (members.members.includes(name)) leftAt.set(name, version);
+    const returned = members.returned?.filter((name) => after.includes(name));
     return {
-        members: { ...members, version, openLink: isOpen, members: after, hashes, leftAt },
+        members: { ...members, version, openLink: isOpen, members: after, hashes, leftAt, returned },
         strangers: added.filter((name) => !after.includes(name)),
     };
 }
@@ -153,5 +158,5 @@ export function withConfirmed(members, lists) {
         const ours = group === members.group ? members.hashes.get(version) : undefined;
         return !!ours && isSame(ours, hash);
     });
-    return isConfirmed ? { ...members, agreed: true } : members;
+    return isConfirmed && !members.returned?.length ? { ...members, agreed: true } : members;
 }

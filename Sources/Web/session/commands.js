@@ -10,6 +10,7 @@ import { forBackup, takeRecovery } from "../device/recovery.js";
 import { reporting } from "../device/reports.js";
 import { groupKeysForNewDevice } from "../device/sender-keys.js";
 import { groupOf, isGroup, minute } from "../device/state.js";
+import { waitingKeys } from "../device/trust.js";
 import { fromBase64, isSame, join, toBase64 } from "../encryption/bytes.js";
 import { headAfterAdding, isRecoveryCode, isSameDevice, makeEntry } from "../encryption/chain.js";
 import { createLinkCode, linkAnswer, linkRequest, readLinkCode } from "../encryption/linking.js";
@@ -216,9 +217,16 @@ export class Commands {
      * The person wants to write in a conversation in spite of a warning.
      *
      * @param {string} chat
+     * @param {string} [shown] The keys that waited when the person was asked, from `Trust.waiting`.
+     * @returns {Promise<boolean>} False if other keys wait by now.
      */
-    agree(chat) {
-        return this.#do((state) => (isGroup(chat) ? agreeToGroup : agreeToPerson)(state, chat));
+    agree(chat, shown) {
+        return this.#do((state) => {
+            const waiting = waitingKeys(state.people.get(chat));
+            if (shown !== undefined && waiting && waiting !== shown) return false;
+            (isGroup(chat) ? agreeToGroup : agreeToPerson)(state, chat);
+            return true;
+        });
     }
 
     /**
@@ -346,7 +354,7 @@ export class Commands {
         await this.#do((state) => {
             const list = groupOf(state, group)?.members;
             const letsNobodyIn = list?.members.every((user) => known.members.includes(user));
-            if (!letsNobodyIn || (list?.openLink && !known.openLink)) return;
+            if (!letsNobodyIn || list?.returned?.length || (list?.openLink && !known.openLink)) return;
             agreeToGroup(state, group);
             // The view in this message confirms the list to the others.
             write(state, group, { type: "answer" });

@@ -1,4 +1,4 @@
-import { copyLifetimeMs } from "../device/copies.js";
+import { copyLifetimeMs, formerMembers } from "../device/copies.js";
 import { endSessions } from "../device/own-keys.js";
 import { day, minute } from "../device/state.js";
 import { toBase64 } from "../encryption/bytes.js";
@@ -80,9 +80,9 @@ function choose(state, past, undeliveredSinceMs, deliveredSinceMs) {
         if (tick > ticks.sent) reached.add(to);
         const isDelivered = tick !== ticks.sent && reached.has(to);
         if (storedAtMs < (isDelivered ? deliveredSinceMs : undeliveredSinceMs) - slackMs) continue;
-        // A receipt speaks for only one device of its reader, and for none of the author.
+        // A receipt speaks for only one device of its reader, and for none of the author or of a former member.
         const hasFurtherDevices = readers.some((user) => state.readers(user).length > (user === state.user ? 0 : 1));
-        if (isDelivered && !hasFurtherDevices) continue;
+        if (isDelivered && !hasFurtherDevices && formerMembers(state, copy).length === 0) continue;
         const goes = isRepeatable(content, past.lifetimes.get(to));
         if (goes) copies.unshift(copy);
         hasLost ||= !isDelivered && past.isDoubted(storedAtMs) && (!goes || isLate(state, past, content));

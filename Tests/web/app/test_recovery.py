@@ -25,6 +25,17 @@ FILL = """await home.client.database.change(async (_, transaction) => {
 HISTORY = """const all = await Array.fromAsync(home.client.database.everyEntry());
 return all.filter(({ chat, type }) => chat === value && type === "text")
     .map(({ author, text, file, tick, reactions }) => [author, file?.name ?? text, tick, reactions])"""
+# One backup, while the nodes still list its parts but have lost them. Returns how many of those it goes on using.
+LOST_PARTS_USED = """const { backUp, backupState } = await import("/recovery/saving.js");
+const parts = async () => [...(await backupState(home.client)).parts.values()].map(({ id }) => id);
+const [lost, { api }] = [await parts(), home];
+await backUp({ client: home.client, api: {
+    send: api.send.bind(api), delete: api.delete.bind(api),
+    get: async (path) => ({ ...await api.get(path), ...value }),
+    patch: async (path, body) =>
+        ({ ...await api.patch(path, body), missing: lost.filter((id) => body.parts?.includes(id)) }),
+} });
+return (await parts()).filter((id) => lost.includes(id)).length"""
 
 
 def act(tab, body, value=None):
@@ -104,6 +115,9 @@ def test_lose_the_phone_and_keep_everything(world):
     review(mira, "recovery-page", lambda tab: tab.see(".row", "Back up now"))
     history = act(mira, HISTORY, jonas.name)
 
+    save(mira)
+    assert act(mira, LOST_PARTS_USED, {}) > 0, "an ordinary backup does not check its parts"
+    assert act(mira, LOST_PARTS_USED, {"regions": ["europe"]}) == 0, "after a change of the regions it does"
     first = save(mira)["files"]
     mira.open_chat(jonas.name)
     jonas.tell(mira, "Regretted")

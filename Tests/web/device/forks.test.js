@@ -8,6 +8,7 @@ import { fromBase64, toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { append, appendAll, emptyChain, head, makeEntry } from "../../../Sources/Web/encryption/chain.js";
 import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
+import { Commands } from "../../../Sources/Web/session/commands.js";
 import { same, test } from "../suite.js";
 
 const devices = new Map();
@@ -96,6 +97,20 @@ for (const [name, known, shown, after, hold = "removalUndone"] of [
         same(standing(state), [after, false]);
     });
 }
+
+test("forks: an answer counts only for the chain that the person was asked about", async () => {
+    const state = await knowing("1+2 1-2");
+    /** @type {any} */
+    const connection = { ask: async (/** @type {any} */ act) => act({ state }) };
+    const commands = new Commands(connection, /** @type {any} */ ({}));
+    const shown = [];
+    for (const steps of ["1+2 1+3", "1+2 2+4"]) {
+        await show(state, await chainOf(steps));
+        shown.push(new Map(trustOf(state).waiting).get("bob"));
+    }
+    same([await commands.agree("bob", shown[0]), standing(state)], [false, ["1", "removalUndone"]]);
+    same([await commands.agree("bob", shown[1]), standing(state)], [true, ["124", false]]);
+});
 
 test("forks: a lost end is awaited until a device lacks it, and its removals are not forgotten", async () => {
     const state = await knowing("1+2 1+3 1-2");

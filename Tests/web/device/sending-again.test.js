@@ -60,6 +60,18 @@ scenario("sending again: not to a member who joined before the message was confi
     same(carol.texts, ["later"]);
 }, { hasFaults: true });
 
+scenario("sending again: the author hears once of a former member, also after two ticks", async () => {
+    const [alice, bob, carol] = await signUp("alice", "bob", "carol");
+    const { group } = await alice.commands.createGroup("hens", [bob.name, carol.name]);
+    for (const text of ["one", "two"]) await tell(alice, group, text, bob);
+    await alice.commands.removeMember(group, carol.name);
+    await rest(alice);
+    const own = { author: alice.name, chat: group, tick: ticks.delivered, type: "text", atMs: 1 };
+    await restore(alice, alice.device.state.copies.all.map(({ id, message }) => ({ ...own, id, message })));
+    await tell(alice, group, "later", bob);
+    same(alice.events.filter((event) => event === "readerLeft").length, 1);
+}, { hasFaults: true });
+
 scenario("sending again: a copy does not wait for the agreement to another identity", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     await tell(alice, bob.name, "early", bob);

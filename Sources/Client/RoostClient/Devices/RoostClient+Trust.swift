@@ -37,6 +37,7 @@ extension RoostClient {
             }
             if isVerified { try step.history.dismiss(.newIdentity(user: user, needsTrust: true)) }
             machine?.verify(name, isVerified: isVerified)
+            if machine?.encryption.isBlocked(name) == false { questions.answer(about: name, machine?.encryption) }
         }
     }
 
@@ -47,18 +48,11 @@ extension RoostClient {
     }
 
     /// The description of a notice, with the reason if the server has gone back to another identity or other devices.
-    public func explanation(of notice: Notice) -> String {
-        if case .devicesDiffer(let user) = notice, let name = UserName(user),
-            let undoesRemoval = machine?.encryption.forkUndoesRemoval(of: name)
-        {
-            return Notice.fork(of: user, isOwn: name == machine?.encryption.user, undoesRemoval: undoesRemoval)
-        }
-        guard case .newIdentity(let user, needsTrust: true) = notice, hasGoneBack(user) else { return "\(notice)" }
-        return "the server has gone back, and shows another identity of \(user): this may be the name's former holder"
-            + ", or an identity that was ended. Messages wait until you trust it"
-    }
+    public func explanation(of notice: Notice) -> String { TrustQuestions.explain(notice, machine?.encryption) }
 
     /// The person wants to write to a user or a group in spite of a notice. The waiting messages leave.
+    ///
+    /// Throws, and repeats the notice, if the keys have changed since the first unanswered one. Ask the person again.
     public func trust(_ conversation: String) throws(Failure) {
         let address = try RoostClient.address(conversation)
         _ = try credentials()
@@ -66,6 +60,10 @@ extension RoostClient {
             .newIdentity(user: conversation, needsTrust: true), .devicesDiffer(user: conversation),
             .membersUnconfirmed(group: conversation),
         ]
+        if let user = address.user, !questions.answer(about: user, machine?.encryption) {
+            try step { step in try step.history.notices().filter(answered.contains).forEach(step.history.tell) }
+            throw .invalid(reason: "the keys of \(user) have changed since the warning: check again, then trust them")
+        }
         try step { step in
             machine?.agree(to: address, now: now)
             try answered.forEach(step.history.dismiss)

@@ -39,18 +39,7 @@ extension RoostClient {
 
     /// The notices that the person has not dismissed, oldest first. Show them at the start: events are not stored.
     public func notices() throws(Failure) -> [Notice] {
-        try read { try $0.notices() }.filter { notice in
-            // The server can get a lost identity back, and chains can agree again.
-            if case .newIdentity(let user, needsTrust: true) = notice, let name = UserName(user) {
-                return machine?.encryption.isBlocked(name) != false
-            }
-            if case .devicesDiffer(let user) = notice, let name = UserName(user) {
-                return machine?.encryption.isBlocked(name) != false
-            }
-            // A member can confirm the list without the person.
-            guard case .membersUnconfirmed(let group) = notice, let address = Address(group) else { return true }
-            return machine?.encryption.keys.members(of: address)?.isAgreed != true
-        }
+        try read { try $0.notices() }.filter { questions.show($0, machine?.encryption) }
     }
 
     /// The person has seen a notice.

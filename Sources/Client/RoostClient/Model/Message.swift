@@ -60,6 +60,10 @@ extension RoostClient {
             public static let memberReturned = Note(rawValue: "memberReturned")
             /// A restore of the server has taken the author out of the group. The body is `unknown`.
             public static let memberMissing = Note(rawValue: "memberMissing")
+            /// A restore of the server may have undone removals that this device never saw. The body is `unknown`.
+            public static let groupRestored: Note = Note(rawValue: "groupRestored")
+            /// A restore may have lost own messages to the author, who is no longer a member. The body is `unknown`.
+            public static let readerLeft: Note = Note(rawValue: "readerLeft")
             /// The author has a message of this account that the recovered backup lacked. The body is `unknown`.
             public static let backupOlder = Note(rawValue: "backupOlder")
             /// A member has written where only admins may. The body is the text or the file: show it only on request.
@@ -132,6 +136,10 @@ extension RoostClient {
                 "the server has gone back, and shows other devices of \(author)"
             case .unknown where note == .memberReturned: "a restore of the server has brought \(author) back"
             case .unknown where note == .memberMissing: "a restore of the server has taken \(author) out"
+            case .unknown where note == .groupRestored:
+                "a restore of the server may have brought removed people back: check the members before you write"
+            case .unknown where note == .readerLeft:
+                "a restore of the server may have lost your messages to \(author), who is no longer in the group"
             case .unknown where note == .backupOlder:
                 "the backup is older than your last message to \(author): the server has given you an older one, "
                     + "or the lost device had not saved yet"

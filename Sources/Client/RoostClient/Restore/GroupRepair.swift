@@ -19,9 +19,10 @@ struct GroupRepair: Codable, Equatable, Sendable {
         missing = Set(known.members).subtracting(restored.members).sorted().map(\.text)
     }
 
-    /// Whether a list lets in nobody whom the agreed one kept out.
+    /// Whether a list lets in nobody whom the agreed one kept out, or of whom a member has warned.
     func allows(_ list: MemberList) -> Bool {
         Set(list.members.map(\.text)).isSubset(of: members) && (isLinkOpen || !list.isLinkOpen)
+            && list.returned.isEmpty
     }
 }
 
@@ -37,6 +38,10 @@ extension History {
         var repairs = try groupRepairs()
         repairs[group] = repair
         try setValue(repairs, named: History.repairsName)
+    }
+
+    func note(_ note: Message.Note, of users: [UserName], in group: Address) throws {
+        for user in users { try addLine(.unknown, note: note, in: group.text, by: user.text) }
     }
 
     /// Keeps a repair, and shows whom it concerns.

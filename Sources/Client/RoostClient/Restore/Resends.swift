@@ -38,7 +38,7 @@ struct Resends {
             let isDelivered: Bool = status != .sent && reached.contains(message.to)
             let time: Int64 = Int64(remote: message.storedAt)
             guard time >= (isDelivered ? deliveredSince : undeliveredSince) - Resends.slack,
-                !isDelivered || message.hasFurtherDevices
+                !isDelivered || message.hasUncountedReaders
             else { continue }
             let isRepeatable: Bool = try isRepeatable(message)
             if isRepeatable { choice.messages.insert(message.id) }

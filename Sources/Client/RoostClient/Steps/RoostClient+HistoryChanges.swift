@@ -55,10 +55,10 @@ extension RoostClient {
     private func apply(groupEvent json: [UInt8], _ delivery: Incoming.Delivery, at time: WallTime, in step: Step) throws
     {
         let group = delivery.from.text
-        // The person is told of a restore once, not in each group.
         guard try !GroupNews(event: json, in: delivery.from).isRestore else {
             _ = try step.history.advance(Arrival.Position(delivery), in: group)
-            return
+            // No device can know that it has seen all removals.
+            return try step.history.addLine(.unknown, note: .groupRestored, in: group, by: step.history.user)
         }
         let change: GroupChange?
         do {
@@ -82,7 +82,10 @@ extension RoostClient {
     }
 
     private func apply(_ notice: EncryptedSession.Notice, in step: Step) throws {
-        let tell = step.history.tell
+        func tell(_ notice: Notice) throws {
+            questions.show(notice, machine?.encryption)
+            try step.history.tell(notice)
+        }
         switch notice {
         case .chainsDiffer(let user): try tell(.devicesDiffer(user: user.text))
         case .chainReplaced(let user):
@@ -96,6 +99,8 @@ extension RoostClient {
         case .membersRestored(let known, let restored):
             try step.history.receive(GroupRepair(from: known, to: restored), in: known.group.text)
             if case .online = connection { step.afterCommit { self.catchUp() } }
+        case .membersReturned(let group, let users): try step.history.note(.memberReturned, of: users, in: group)
+        case .readersLeft(let group, let users): try step.history.note(.readerLeft, of: users, in: group)
         case .membersDiffer(let group, let user): try tell(.membersDiffer(group: group.text, user: user.text))
         case .deviceAdded(let device):
             try tell(.deviceAdded(device.rawValue))

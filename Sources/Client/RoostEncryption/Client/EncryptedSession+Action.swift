@@ -84,6 +84,10 @@ extension EncryptedSession {
         case membersUnconfirmed(Address)
         /// A restore of the server has undone changes of a member list.
         case membersRestored(known: MembersAnswer, restored: MembersAnswer)
+        /// Another device says that a restore has brought removed people back into a group.
+        case membersReturned(Address, [UserName])
+        /// Messages go again to a group, but not to these former members.
+        case readersLeft(Address, [UserName])
         /// The server shows the author of a message other members of the group, or other devices.
         case membersDiffer(Address, UserName)
         /// A device was added to this account. Offer "Remove" beside it.

@@ -64,6 +64,11 @@ extension EncryptedSession {
     /// Whether messages to somebody wait until the person agrees.
     public func isBlocked(_ user: UserName) -> Bool { people[user]?.isBlocked == true }
 
+    /// The hash of the identity or the chain that ``agree(to:now:random:)`` would take.
+    public func waitingKeys(of user: UserName) -> [UInt8]? {
+        people[user]?.newIdentity ?? people[user]?.forks.offered?.head
+    }
+
     /// Whether the chain that waits for the person undoes a removal; `nil` if no chain of this account waits.
     public func forkUndoesRemoval(of user: UserName) -> Bool? {
         people[user]?.forks.offered.flatMap { people[user]?.forks.undoesRemoval($0, known: keys[user].chain) }

@@ -25,6 +25,12 @@ struct SentCopy: Equatable, Sendable {
     let sentAt: WallTime
     /// Release 0.7 kept none.
     var source: Source?
+
+    /// Those to whom it was written, and who are no longer in its group.
+    func formerMembers(_ keys: KeyStore) -> [UserName] {
+        guard let members = keys.members(of: to)?.members else { return [] }
+        return Set(Set(readers).subtracting(source?.latecomers ?? []).map(\.user)).subtracting(members).sorted()
+    }
 }
 
 /// A sent message that this device can send again under its id.
@@ -37,8 +43,8 @@ public struct KeptMessage: Sendable {
     public let content: Content
     /// When it was last `sent`.
     public let storedAt: WallTime
-    /// Whether a reader or the author has several devices. A receipt speaks for only one of them.
-    public let hasFurtherDevices: Bool
+    /// Whether its ticks leave somebody out: a further device of a reader or the author, or a former member.
+    public let hasUncountedReaders: Bool
 }
 
 /// The copies of a device, oldest first, and who may still get each.
@@ -113,7 +119,8 @@ struct SentCopies: Equatable, Sendable {
             copy.source.map { source in
                 KeptMessage(
                     id: copy.message, to: copy.to, content: Content(copy.content.bytes), storedAt: source.storedAt,
-                    hasFurtherDevices: copy.readers.contains { keys[$0.user].chain.readers.count > 1 })
+                    hasUncountedReaders: copy.readers.contains { keys[$0.user].chain.readers.count > 1 }
+                        || !copy.formerMembers(keys).isEmpty)
             }
         }
     }

@@ -84,6 +84,10 @@ public struct GroupNews: Equatable, Sendable {
         return change
     }
 
+    func signer(_ keys: KeyStore) -> MemberList.Signer? {
+        signature.map { MemberList.Signer(chain: keys[author].chain, device: $0.device, signature: $0.bytes) }
+    }
+
     /// Whether a membership of this person begins with the event.
     func admits(_ user: UserName) -> Bool {
         kind == .created ? author == user : change(for: user).added.contains(user)

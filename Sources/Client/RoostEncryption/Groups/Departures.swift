@@ -14,6 +14,9 @@ struct Departures: Equatable, Sendable {
         }
     }
 
+    /// The version at which somebody last left, or 0.
+    subscript(user: UserName) -> UInt32 { versions[user] ?? 0 }
+
     func allows(_ user: UserName, invitedAt version: UInt32) -> Bool { version > max(forgotten, versions[user] ?? 0) }
 }
 

@@ -16,6 +16,28 @@ public struct GroupKeyring: Equatable, Sendable {
         self.members = members
     }
 
+    /// Takes a list of the server. `news` is the event that has let this person in, and `lists` are those that other
+    /// devices of the account have confirmed.
+    init(entering shown: MembersAnswer, by news: GroupNews?, _ keys: KeyStore, _ lists: [GroupKeys.List]) {
+        let user: UserName = keys.own.user
+        let old: GroupKeyring? = keys[shown.group]
+        let before = old?.wasAgreed == true ? old?.members : nil
+        // If another device of this account knows the group, the server cannot present it as a new one.
+        let isNew = before == nil && !lists.contains { $0.group == shown.group }
+        let needsNoProof =
+            shown.members == [user] && !shown.isLinkOpen || isNew && news?.kind == .joined
+            || keys.members(of: shown.group)?.allows(shown) == true
+        var list = MemberList(
+            own: user, group: shown.group, version: shown.version, isLinkOpen: shown.isLinkOpen, members: shown.members,
+            signer: isNew || before != nil ? news?.signer(keys) : nil, before: before, needsNoProof: needsNoProof)
+        list.distrustIfOlder(than: before, lists)
+        list.confirm(by: lists)
+        members = list
+        followsAgreedList = before != nil
+        // The members fetch the keys of somebody who enters.
+        announced = news == nil ? old?.announced ?? 0 : keys.ownChain.entries.count
+    }
+
     /// Whether this device has ever known who is in the group.
     var wasAgreed: Bool { members.isAgreed || followsAgreedList }
 

@@ -19,6 +19,9 @@ public struct MemberList: Equatable, Sendable {
             self.signature = signature
         }
 
+        /// Whether its keys are gone, as after a new identity. Nothing then tells its signature from a forged one.
+        var isUnknown: Bool { !(chain.devices + chain.removed).contains { $0.id == device && $0.keys != nil } }
+
         func hasSigned(_ bytes: [UInt8], label: StaticString = "Roost 1 members") -> Bool {
             do throws(Refused) {
                 let key = try chain.writerKeys(of: device).signing
@@ -76,6 +79,7 @@ public struct MemberList: Equatable, Sendable {
         departures = before?.departures ?? Departures()
         if let before {
             departures.note(Array(Set(before.members).subtracting(members)), at: max(version, before.version))
+            departures.note(before.returned, at: version)
         }
         trusted = MemberList.sorted((known ?? [adder].compactMap(\.self)) + [own])
         isAgreed = needsNoProof || adder.map(trusted.contains) == true && signer?.hasSigned(hash) == true
@@ -106,6 +110,29 @@ public struct MemberList: Equatable, Sendable {
     /// This person is no longer a member, and the event is missing.
     mutating func leave(_ own: UserName) {
         members.removeAll { $0 == own }
+    }
+
+    // MARK: Lost removals
+
+    /// The members whose removal a restore has undone. Nobody can confirm a list with them, because the others may
+    /// have missed that removal. They are stored as having left at the first version.
+    public var returned: [UserName] {
+        isAgreed ? [] : members.filter { departures[$0] == firstVersion && !trusted.contains($0) }
+    }
+
+    /// The members of a restored list whom this device saw leave after the backup.
+    func departed(after saved: UInt32) -> [UserName] {
+        members.filter { departures[$0] > saved && !trusted.contains($0) }
+    }
+
+    /// Counts members as ``returned``, each at most once, so that the person's answer lasts. Returns the new ones.
+    mutating func doubt(_ users: [UserName]) -> [UserName] {
+        let new: [UserName] = members.filter { departures[$0] < firstVersion && users.contains($0) }
+        guard !new.isEmpty else { return [] }
+        trusted = (isAgreed ? members : trusted).filter { !new.contains($0) }
+        isAgreed = false
+        departures.note(new, at: firstVersion)
+        return new
     }
 
     // MARK: Changes
@@ -149,10 +176,12 @@ public struct MemberList: Equatable, Sendable {
         var isOpen = change.isLinkOpen ?? isLinkOpen
         var after = MemberList.sorted(members + change.added).filter { !change.removed.contains($0) }
         let letsIn = isOpen || !Set(after).isSubset(of: members)
-        if letsIn, !isLinkOpen, !isSigned(change, isLinkOpen: isOpen, members: after) {
+        // A new device replays changes that lost ones have signed. Asking the person stops no group that works.
+        let asks: Bool = change.signer?.isUnknown == true && (!isAgreed || members.count == 1)
+        if letsIn, !isLinkOpen, !asks, !isSigned(change, isLinkOpen: isOpen, members: after) {
             after.removeAll { !members.contains($0) }
             isOpen = false
-        } else if letsIn, !isLinkOpen, change.invitedAt ?? firstVersion < firstVersion {
+        } else if letsIn, !isLinkOpen, asks || change.invitedAt ?? firstVersion < firstVersion {
             // The person may have been removed before this device's time. Only a view from now on rules that out.
             if isAgreed { trusted = members }
             (isAgreed, hashes) = (false, [])
@@ -222,11 +251,12 @@ public struct MemberList: Equatable, Sendable {
 
     /// A trusted member sees the same list.
     mutating func confirm(by member: UserName) {
-        if trusted.contains(member) { isAgreed = true }
+        if trusted.contains(member), returned.isEmpty { isAgreed = true }
     }
 
     /// Agrees to the list if another device of this account confirms it.
     public mutating func confirm(by lists: [GroupKeys.List]) {
+        guard returned.isEmpty else { return }
         if lists.contains(where: { $0.group == group && $0.version >= versionMin && $0.hash == hash(of: $0.version) }) {
             isAgreed = true
         }

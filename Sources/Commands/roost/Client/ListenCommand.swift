@@ -25,7 +25,10 @@ struct ListenCommand: AsyncParsableCommand {
                             devicesReplaced, when the server has gone back, and
                             shows other devices of somebody;
                             memberReturned and memberMissing, when a restore
-                            of the server has changed a group
+                            of the server has changed a group;
+                            groupRestored, when it may have done so;
+                            readerLeft, when it may have lost own messages
+                            to a former member
               id            the number of the message on this device
               from          the author
               conversation  where to answer: a user, or the id of a group

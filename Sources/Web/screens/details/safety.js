@@ -10,6 +10,23 @@ import { explain, fullDate } from "../../wording/words.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 
+/**
+ * The keys of the first unanswered question, by chat. The server could send other ones just before the click.
+ *
+ * @type {Map<string, string>}
+ */
+const asked = new Map();
+
+/** @param {Home} home @param {string} chat */
+const waitingIn = (home, chat) => new Map(home.client.trust.waiting).get(chat) ?? "";
+
+/** @param {Home} home @param {string} chat */
+async function agreeAsAsked(home, chat) {
+    if (await home.client.agree(chat, asked.get(chat) ?? "")) return void asked.delete(chat);
+    asked.set(chat, waitingIn(home, chat));
+    return toast(t("The keys have changed since the warning. Check again before you go on."));
+}
+
 /** @param {Home} home @param {string} user @returns {Promise<void>} */
 export async function compareSafetyNumber(home, user) {
     const { client } = home;
@@ -28,6 +45,7 @@ export async function compareSafetyNumber(home, user) {
                 + "here that others must not read.", { name });
             return;
         }
+        asked.delete(user);
         dialog.close();
         toast(t("Compared with {name}", { name }));
     };
@@ -57,8 +75,9 @@ export function drawHold(home, chat) {
     const name = home.titleOf(chat);
     const hold = holdOf(home, chat);
     const known = home.known.get(chat);
+    if (!["", "noKeys", "newHolder"].includes(hold) && !asked.has(chat)) asked.set(chat, waitingIn(home, chat));
     const agree = () =>
-        (hold === "newHolder" ? home.learn(chat, { ...known, hasNewHolder: false }) : home.client.agree(chat));
+        (hold === "newHolder" ? home.learn(chat, { ...known, hasNewHolder: false }) : agreeAsAsked(home, chat));
     /** @param {string} title @param {string} text @param {...HTMLElement} buttons */
     const question = (title, text, ...buttons) => make("section", { class: "ask", "aria-labelledby": "hold-title" },
         make("h2", { id: "hold-title" }, title), make("p", {}, text),

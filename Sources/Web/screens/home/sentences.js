@@ -108,6 +108,12 @@ function eventSentence(home, { chat, author, note, event = { event: note }, atMs
         case "strangers": return t("No member has added {members}. They cannot read this group", { members });
         case "returned": return t("A restore of the server has brought {members} back", { members });
         case "missing": return t("A restore of the server has taken {members} out", { members });
+        case "restored":
+            return t("A restore of the server may have brought removed people back. Check the members before you "
+                + "write");
+        case "readerLeft":
+            return t("A restore of the server may have lost your messages to {name}, who is no longer in the group",
+                { name });
         case "unchanged": return t("Your change was not accepted. {reason}", { reason: reasonOf(event.code) });
         default: return t("Something happened that this version of Roost does not know");
     }

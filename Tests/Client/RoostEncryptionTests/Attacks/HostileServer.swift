@@ -158,6 +158,12 @@ final class HostileServer {
         try publish(hiddenFrom: hiddenFrom)
     }
 
+    func restore(_ saved: Group?, at version: GroupVersion) throws {
+        group = saved
+        group?.resume(at: version, time: 1)
+        try publish(hiddenFrom: nil)
+    }
+
     private func publish(hiddenFrom: Device?) throws {
         let group = try #require(group)
         let news = try GroupNews(event: try #require(group.events.last).body(in: group), in: address)

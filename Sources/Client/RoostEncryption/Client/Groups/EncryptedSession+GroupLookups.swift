@@ -60,20 +60,7 @@ extension EncryptedSession {
     }
 
     private mutating func fetchList(of group: Address, now: WallTime) {
-        guard link.isOnline, now >= link.groups.retryAt[group] ?? 0, link.groups.fetching.count < GroupLookups.atOnce,
-            link.groups.fetching.insert(group).inserted
-        else { return }
-        link.groups.lists[group, default: GroupLookups.Lookup()].asked = nextID
-        ask(.fetchGroup(group))
-    }
-
-    /// Notes that there is a newer version of a list.
-    mutating func expectEvent(after list: MemberList, until end: WallTime) {
-        if let lag = link.groups.lags[list.group], lag.version == list.version {
-            link.groups.lags[list.group]?.fetchAt = min(lag.fetchAt, end)
-        } else {
-            link.groups.lags[list.group] = GroupLookups.Lag(version: list.version, fetchAt: end)
-        }
+        if link.isOnline, link.groups.beginFetch(of: group, below: nextID, now: now) { ask(.fetchGroup(group)) }
     }
 
     /// Fetches the lists that no event has brought.
@@ -102,10 +89,7 @@ extension EncryptedSession {
     }
 
     private mutating func listArrived(of group: Address, isMember: Bool) {
-        let asked = link.groups.lists[group]?.asked ?? 0
-        link.groups.lists[group]?.answered = asked
-        link.groups.followed.remove(group)
-        let lag = link.groups.lags.removeValue(forKey: group)
+        let lag: GroupLookups.Lag? = link.groups.listArrived(of: group)
         if isMember, let witness = lag?.witness, keys.members(of: group)?.version == lag?.version {
             tell(.membersDiffer(group, witness))
         }

@@ -77,7 +77,9 @@ extension EncryptedSession {
             if mayWait, keys.members(of: item.group) == nil, awaitList(of: item.group, for: item.id, now: now) {
                 return false
             }
-            if incoming.body.first == PersonBody.format {
+            if let warning = ReturnWarning(body: incoming.body) {
+                take(warning, in: item.group)
+            } else if incoming.body.first == PersonBody.format {
                 openSlot(incoming, now: now)
             } else {
                 open(incoming, now: now, mayFetch: false)
@@ -127,7 +129,7 @@ extension EncryptedSession {
         case .same, .older: break
         case .hidden:
             if let list = keys.members(of: place.to), opened.view.other > list.version {
-                expectEvent(after: list, until: now + GroupLookups.Lag.timeout)
+                link.groups.expectEvent(after: list, until: now + GroupLookups.Lag.timeout)
                 link.groups.lags[place.to]?.witness = place.from
             } else {
                 link.groups.claims[place.from] = GroupLookups.Claim(group: place.to, length: opened.view.own)

@@ -17,7 +17,7 @@ extension EncryptedSession {
         }
     }
 
-    private mutating func appendControl(_ json: [UInt8], to group: Address, slots: [Reader]?, renews: Bool) -> Draft? {
+    mutating func appendControl(_ json: [UInt8], to group: Address, slots: [Reader]?, renews: Bool) -> Draft? {
         // The messages of a full outbox still need their keys.
         guard drafts.count < 2 * EncryptedSession.draftsMax else { return nil }
         let draft = Draft(
@@ -36,13 +36,13 @@ extension EncryptedSession {
         let unposted = drafts.filter { $0.posted == nil && $0.to.isGroup && !$0.isReport }
         let waiting = Dictionary(grouping: unposted, by: \.to)
         for (group, drafts) in waiting.sorted(by: { $0.key < $1.key }) where !link.paused.contains(group) {
-            guard groupItems[group]?.contains(where: { $0.news != nil }) != true else { continue }
+            guard groupItems[group]?.contains(where: \.concernsMembers) != true else { continue }
             guard let list = keys.members(of: group) else {
                 for draft in drafts where !awaitList(of: group, for: draft.id, now: now) { refuse(draft) }
                 continue
             }
             guard drafts.allSatisfy({ $0.version <= list.version }) else {
-                expectEvent(after: list, until: now + GroupLookups.Lag.draftTimeout)
+                link.groups.expectEvent(after: list, until: now + GroupLookups.Lag.draftTimeout)
                 continue
             }
             // After `STALE_KEYS`, a message must not overtake the sender key that was taken back with it.
@@ -115,6 +115,8 @@ extension EncryptedSession {
         _ draft: Draft, _ list: MemberList, now: WallTime, random: inout some Randomness
     ) -> Bool {
         let seed: PayloadSeed? = draft.keptSeed { [.same, .older].contains(list.compare($0, with: keys.ownChain)) }
+        let gone: [UserName] = link.groups.untold(copies.copy(for: draft)?.formerMembers(keys) ?? [], in: draft.to)
+        if !gone.isEmpty { tell(.readersLeft(draft.to, gone)) }
         guard copies.allow(draft, with: seed, for: list.members) else {
             refuse(draft)
             return true
@@ -164,8 +166,8 @@ extension EncryptedSession {
                 prekeys: prekeys, divides: hasLargeGroups, now: now, random: &random)
             post(sealed.body, sealed.id, of: draft, list, readers: [])
         } catch {
-            // A draft without slots is the announcement. It also fills the number of one whose readers have all gone.
-            let body = GroupBody.devicesChanged
+            // A draft without slots is an announcement. That also fills the number of one whose readers are gone.
+            let body = ReturnWarning(body: draft.content.bytes)?.body ?? GroupBody.devicesChanged
             post(body, MessageID(ofPayload: body), of: draft, list, readers: [])
         }
     }

@@ -47,6 +47,7 @@ extension EncryptedSession {
             return true
         }
         guard var list = known else { return false }
+        defer { if news.isRestore { warn(news.group, ofRemovalsAfter: news.savedVersion ?? .max) } }
         // A fetched list can be ahead of the stream.
         if list.hashes.count == 1, news.version <= list.version { return true }
         if news.isRestore, let restored = news.list, news.version > list.version {
@@ -58,7 +59,7 @@ extension EncryptedSession {
             return true
         }
         var change = news.change(for: user)
-        change.signer = signer(of: news)
+        change.signer = news.signer(keys)
         let strangers: [UserName]
         do throws(Refused) {
             strangers = try list.apply(change)
@@ -81,8 +82,25 @@ extension EncryptedSession {
         return true
     }
 
-    private func signer(of news: GroupNews) -> MemberList.Signer? {
-        news.signature.map { MemberList.Signer(chain: keys[news.author].chain, device: $0.device, signature: $0.bytes) }
+    /// Stops writing to a group whose list may have removed people again. Returns those who were not known as such.
+    @discardableResult
+    private mutating func doubt(_ users: [UserName], in group: Address) -> [UserName] {
+        guard var list = keys.members(of: group), keys[group]?.followsAgreedList == true else { return [] }
+        let new: [UserName] = list.doubt(users.filter { $0 != user })
+        if !new.isEmpty, keys[group]?.members.isAgreed == true { tell(.membersUnconfirmed(group)) }
+        keys[group]?.members = list
+        return new
+    }
+
+    private mutating func warn(_ group: Address, ofRemovalsAfter saved: UInt32) {
+        guard let users = keys.members(of: group)?.departed(after: saved), !users.isEmpty else { return }
+        doubt(users, in: group)
+        _ = appendControl(ReturnWarning(users).body, to: group, slots: [], renews: false)
+    }
+
+    mutating func take(_ warning: ReturnWarning, in group: Address) {
+        let new: [UserName] = doubt(warning.users, in: group)
+        if !new.isEmpty { tell(.membersReturned(group, new)) }
     }
 
     private mutating func welcome(_ added: [UserName], to group: Address, now: WallTime) {
@@ -105,24 +123,9 @@ extension EncryptedSession {
 
     /// `news` is the event that has let this person in, if this device has got it.
     private mutating func enter(_ shown: MembersAnswer, by news: GroupNews?) {
-        let old = keys[shown.group]
-        let before = old?.wasAgreed == true ? old?.members : nil
-        // If another device of this account knows the group, the server cannot present it as a new one.
-        let isNew = before == nil && !lists.contains { $0.group == shown.group }
-        let needsNoProof =
-            shown.members == [user] && !shown.isLinkOpen || isNew && news?.kind == .joined
-            || keys.members(of: shown.group)?.allows(shown) == true
-        var list = MemberList(
-            own: user, group: shown.group, version: shown.version, isLinkOpen: shown.isLinkOpen, members: shown.members,
-            signer: isNew || before != nil ? news.flatMap(signer) : nil, before: before, needsNoProof: needsNoProof)
-        list.distrustIfOlder(than: before, lists)
-        list.confirm(by: lists)
-        var keyring = GroupKeyring(members: list)
-        keyring.followsAgreedList = before != nil
-        // The members fetch the keys of somebody who enters.
-        keyring.announced = news == nil ? old?.announced ?? 0 : keys.ownChain.entries.count
-        keys[shown.group] = keyring
-        for member in list.members where member != user { expectNewKeys(of: member) }
-        if !list.isAgreed, old?.members != list { tell(.membersUnconfirmed(shown.group)) }
+        let new: GroupKeyring = GroupKeyring(entering: shown, by: news, keys, lists)
+        for member in new.members.members where member != user { expectNewKeys(of: member) }
+        if !new.members.isAgreed, keys[shown.group]?.members != new.members { tell(.membersUnconfirmed(shown.group)) }
+        keys[shown.group] = new
     }
 }

@@ -25,6 +25,11 @@ struct GroupItem: Equatable, Sendable {
         if case .news(let news) = kind { news } else { nil }
     }
 
+    /// Whether it can take a reader away, so that drafts wait for it.
+    var concernsMembers: Bool {
+        if case .message(let incoming) = kind { ReturnWarning(body: incoming.body) != nil } else { true }
+    }
+
     /// The device whose public keys are needed. A message under a sender key needs none.
     var author: Reader? {
         switch kind {

@@ -44,4 +44,37 @@ struct GroupLookups: Equatable, Sendable {
     var followed: Set<Address> = []
     var lags: [Address: Lag] = [:]
     var claims: [UserName: Claim] = [:]
+    /// The former members whom the person has heard of while messages went again.
+    private var told: [Address: Set<UserName>] = [:]
+
+    /// Notes that there is a newer version of a list.
+    mutating func expectEvent(after list: MemberList, until end: WallTime) {
+        if let lag = lags[list.group], lag.version == list.version {
+            lags[list.group]?.fetchAt = min(lag.fetchAt, end)
+        } else {
+            lags[list.group] = GroupLookups.Lag(version: list.version, fetchAt: end)
+        }
+    }
+
+    /// Returns whether a list may be requested now. The answer covers the ids below `id`.
+    mutating func beginFetch(of group: Address, below id: UInt64, now: WallTime) -> Bool {
+        guard now >= retryAt[group] ?? 0, fetching.count < GroupLookups.atOnce, fetching.insert(group).inserted else {
+            return false
+        }
+        lists[group, default: Lookup()].asked = id
+        return true
+    }
+
+    /// Returns the lag that the answer ends.
+    mutating func listArrived(of group: Address) -> Lag? {
+        let asked: UInt64 = lists[group]?.asked ?? 0
+        lists[group]?.answered = asked
+        followed.remove(group)
+        return lags.removeValue(forKey: group)
+    }
+
+    /// Returns each former member only once.
+    mutating func untold(_ users: [UserName], in group: Address) -> [UserName] {
+        users.filter { told[group, default: []].insert($0).inserted }
+    }
 }

@@ -1,0 +1,72 @@
+import RoostCore
+import RoostEncryption
+import Testing
+
+/// Member lists whose changes the server has lost, or whose signers are gone.
+@Suite struct LostChangeTests {
+    private let server = HostileServer()
+    private let alice: HostileServer.Device
+    private let bob: HostileServer.Device
+    private let eve: HostileServer.Device
+    private let secret = Content.text("secret")
+
+    private var group: Address { server.address }
+
+    init() throws {
+        alice = try server.logIn("alice")
+        bob = try server.logIn("bob")
+        eve = try server.logIn("eve")
+        try server.createGroup(by: alice)
+    }
+
+    private func agree(on device: HostileServer.Device) throws {
+        try server.pass(to: device) { $0.agree(toMembersOf: server.address, now: $1, random: &$2) }
+    }
+
+    @Test(arguments: [true, false])
+    func `a lost removal stops each device until its person agrees, also after a second restore`(hasLink: Bool) throws {
+        for new in [bob, eve] {
+            try server.edit(.add([Address(new.user)]), by: alice, server.signature(of: alice, adding: new))
+        }
+        if hasLink {
+            let signed = try #require(try alice.session.signLink(of: group))
+            let signature = GroupSignature(
+                signed.signature, device: alice.id, version: signed.version, isInvitation: false)
+            try server.edit(.makeLink(hash: SHA256.hash([])), by: alice, signature)
+        }
+        let saved = server.group
+        try server.edit(.leave, by: eve, hiddenFrom: alice)
+        try server.restore(saved, at: 1000)
+        let warning = try #require(bob.posts.last).body
+        #expect(warning == [3] + "eve".utf8 && alice.wasTold(.membersReturned(group, [eve.user])))
+        try server.restore(server.group, at: 2000)
+        try server.restart(bob)
+        try server.send(.text("first"), from: alice, to: group)
+        try server.send(secret, from: bob, to: group)
+        #expect(eve.shown.isEmpty)
+
+        try agree(on: alice)
+        try server.deliver(warning, isControl: true, from: bob, to: group, on: alice)
+        try server.send(.text("second"), from: alice, to: group)
+        #expect(bob.shown == [.text("first"), .text("second")] && alice.shown.isEmpty)
+
+        try server.edit(.remove([Address(eve.user)]), by: alice)
+        try server.send(.text("third"), from: alice, to: group)
+        #expect(alice.shown == [secret] && !eve.shown.contains(secret))
+    }
+
+    @Test func `only the person lets in whom an unknown device has added to a list of one`() throws {
+        for new in [bob, eve] {
+            let signature = GroupSignature(
+                [UInt8](repeating: 1, count: 64), device: 777, version: server.members.version + 1, isInvitation: false)
+            try server.edit(.add([Address(new.user)]), by: alice, signature)
+        }
+        try agree(on: bob)
+        try server.send(.text("hello"), from: bob, to: group)
+        try server.send(secret, from: alice, to: group)
+        try server.wait(seconds: 35)
+        #expect(alice.wasTold(.membersUnconfirmed(group)) && alice.shown == [.text("hello")] && bob.shown.isEmpty)
+        try agree(on: alice)
+        #expect(bob.shown == [secret] && eve.shown.contains(secret))
+    }
+}

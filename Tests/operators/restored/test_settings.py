@@ -1,0 +1,51 @@
+"""A terminal goes on with the sample of its settings. One that it cannot decode would stop the step that reads it."""
+
+import contextlib
+import json
+import sqlite3
+
+from harness import build
+from harness.operating import run
+from released.samples.stage import PASSWORD
+from released.samples.terminal import Terminal
+
+from .service import Service
+
+SAMPLE = build.ROOT / "Tests/released/records/settings"
+
+
+def execute(service, sql, *values):
+    [path] = (service.folder / "ada").rglob("roost.sqlite")
+    with contextlib.closing(sqlite3.connect(path)) as database, database:
+        return database.execute(sql, values).fetchall()
+
+
+def test_stored_settings_open(own_network, roost, port):
+    sample = dict(line.split("\t") for line in SAMPLE.read_text().splitlines())
+    with Service(roost, roost, port) as service:
+        service.start(1)
+        service.operate("init", "--expect", 1, "--slots", 8)
+        service.wait_until_ready()
+        login = "--register", "--password", PASSWORD, "--node", service.nodes[0].url
+        ada, bob = Terminal(service, "ada", *login), Terminal(service, "bob", *login)
+        for terminal in ada, bob:
+            terminal.see("connected to")
+        ada.enter("/group hens bob", "/link", "Before")
+        hens = ada.see(r"/join (\S+) ")[1]
+        bob.see("Before")
+        ada.leave()
+        for name, value in sample.items():
+            key = f"reach {hens}" if name.startswith("reach ") else name
+            execute(service, "INSERT OR REPLACE INTO setting VALUES (?, ?)", key, value.encode())
+        run(*service.command("recovery", "status", device="ada"))
+
+        service.operate("backup", service.folder / "backup", "--pace", 100)
+        service.start(1)
+        service.operate("restore", service.folder / "backup", "--expect", 1, "--slots", 8)
+        service.wait_until_ready()
+        ada = Terminal(service, "ada")
+        ada.write(hens, "Afterwards")
+        ada.has(hens, "Afterwards", "✓✓")
+        ada.leave()
+        [[times]] = execute(service, "SELECT json FROM setting WHERE name = 'lostTimes'")
+        assert json.loads(times)[:-1] == json.loads(sample["lostTimes"])
