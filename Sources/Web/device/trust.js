@@ -24,8 +24,8 @@ import { head, isRecoveryCode } from "../encryption/chain.js";
  */
 
 /** @param {import("./state.js").Person} [person] @returns {string} The hash of what an agreement would take. */
-export const waitingKeys = ({ newIdentity, offered } = {}) =>
-    newIdentity ?? (offered ? toBase64(head(offered.chain)) : "");
+export const waitingKeys = (person) =>
+    person?.newIdentity ?? (person?.offered ? toBase64(head(person.offered.chain)) : "");
 
 /** @returns {Trust} */
 export const noTrust = () => ({
