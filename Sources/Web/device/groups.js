@@ -14,6 +14,8 @@ import { codeOf, groupOf, isKnown, minute } from "./state.js";
 
 /** Names in one warning of lost removals. */
 const returnedMax = 100;
+/** A restore raises the version to the seconds since 2020. Changes alone do not get this far. */
+const restoredVersionMin = 1e8;
 
 /** @param {unknown} name */
 const isName = (name) => typeof name === "string" && /^[a-z0-9._-]{1,64}$/.test(name);
@@ -293,6 +295,8 @@ function announce(state, to, returned) {
 /** @param {State} state @param {Incoming} incoming */
 export function takeAnnouncement(state, { to, body, place }) {
     if (body.length === 1) return outdate(state, place.author);
+    const list = groupOf(state, to)?.members;
+    if (!list?.members.includes(place.author) || list.since < restoredVersionMin) return undefined;
     const members = doubt(state, to, new TextDecoder().decode(body.subarray(1)).split(" ", returnedMax));
     return members.length > 0 ? state.tell(to, state.user, { event: "returned", members }) : undefined;
 }

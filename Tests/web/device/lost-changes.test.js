@@ -22,7 +22,7 @@ for (const hasLink of [false, true]) {
         await rest(...people);
         const [savedVersion, by, list] = [hasLink ? 3 : 2, alice.name, people.map(({ name }) => name)];
         await give(bob, group, { event: "removed", by, members: [eve.name], version: savedVersion + 1 });
-        const restored = { event: "restored", by, list, hasLink, savedVersion, version: 1000 };
+        const restored = { event: "restored", by, list, hasLink, savedVersion, version: 2e8 };
         for (const person of [alice, eve, bob]) await give(person, group, restored);
         holds(alice.events.includes("restored"), "she is told in any case");
         await until("she is warned", () => alice.events.includes("returned") && alice.trust.held.has(group));

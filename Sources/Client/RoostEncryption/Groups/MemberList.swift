@@ -114,6 +114,14 @@ public struct MemberList: Equatable, Sendable {
 
     // MARK: Lost removals
 
+    /// A restore raises the version to the seconds since 2020. Changes alone do not get this far.
+    private static let restoredVersionMin: UInt32 = 100_000_000
+
+    /// Whether somebody's warning counts. It holds messages back, so nobody may give one without a restore.
+    func heedsWarning(of author: UserName) -> Bool {
+        firstVersion >= MemberList.restoredVersionMin && members.contains(author)
+    }
+
     /// The members whose removal a restore has undone. Nobody can confirm a list with them, because the others may
     /// have missed that removal. They are stored as having left at the first version.
     public var returned: [UserName] {

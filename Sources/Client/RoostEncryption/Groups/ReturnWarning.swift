@@ -1,7 +1,7 @@
 import RoostCore
 
 /// Tells a group whom a restore has brought back. It needs no encryption and no proof: the server has known the names,
-/// and a false one only makes people check the list.
+/// and a false one lets nobody in.
 struct ReturnWarning {
     private static let usersMax: Int = 100
     private static let bytesMax: Int = 65 * usersMax

@@ -36,10 +36,10 @@ import Testing
         }
         let saved = server.group
         try server.edit(.leave, by: eve, hiddenFrom: alice)
-        try server.restore(saved, at: 1000)
+        try server.restore(saved, at: 200_001_000)
         let warning = try #require(bob.posts.last).body
         #expect(warning == [3] + "eve".utf8 && alice.wasTold(.membersReturned(group, [eve.user])))
-        try server.restore(server.group, at: 2000)
+        try server.restore(server.group, at: 200_002_000)
         try server.restart(bob)
         try server.send(.text("first"), from: alice, to: group)
         try server.send(secret, from: bob, to: group)
@@ -53,6 +53,19 @@ import Testing
         try server.edit(.remove([Address(eve.user)]), by: alice)
         try server.send(.text("third"), from: alice, to: group)
         #expect(alice.shown == [secret] && !eve.shown.contains(secret))
+    }
+
+    @Test func `a warning counts only after a restore, and only from a member`() throws {
+        try server.edit(.add([Address(bob.user)]), by: alice, server.signature(of: alice, adding: bob))
+        try server.edit(.leave, by: bob)
+        try server.edit(.add([Address(bob.user)]), by: alice, server.signature(of: alice, adding: bob))
+        let warning: [UInt8] = [3] + "alice".utf8
+        try server.deliver(warning, isControl: true, from: alice, to: group, on: bob)
+        try server.restore(server.group, at: 200_001_000)
+        try server.deliver(warning, isControl: true, from: eve, to: group, on: bob)
+        #expect(!bob.wasTold(.membersReturned(group, [alice.user])))
+        try server.deliver(warning, isControl: true, from: alice, to: group, on: bob)
+        #expect(bob.wasTold(.membersReturned(group, [alice.user])))
     }
 
     @Test func `only the person lets in whom an unknown device has added to a list of one`() throws {

@@ -98,7 +98,8 @@ extension EncryptedSession {
         _ = appendControl(ReturnWarning(users).body, to: group, slots: [], renews: false)
     }
 
-    mutating func take(_ warning: ReturnWarning, in group: Address) {
+    mutating func take(_ warning: ReturnWarning, from author: UserName, in group: Address) {
+        guard keys.members(of: group)?.heedsWarning(of: author) == true else { return }
         let new: [UserName] = doubt(warning.users, in: group)
         if !new.isEmpty { tell(.membersReturned(group, new)) }
     }
