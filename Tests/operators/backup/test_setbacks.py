@@ -157,6 +157,16 @@ def test_an_older_copy_is_a_loss_that_keeps_the_earlier_backup(site):
     expect_both_choices(site)
 
 
+def test_an_open_loss_keeps_the_changes_of_a_weekly_backup(site):
+    begin(site)
+    put_back_a_copy(site)
+    # Only the second run has a backup to delete.
+    for _ in range(2):
+        site.ask("backup", *site.target, "--pace", 100, "--keep", 1, "--keep-weekly", 2)
+    site.restore("--number", 1)
+    assert site.users() == BEFORE
+
+
 def test_a_run_finds_an_older_copy_without_a_follower(site):
     site.begin(1)
     for name in BEFORE:

@@ -147,7 +147,7 @@ public struct PruneRun: Sendable {
         outcome.deleted = all.filter { outcome.staying[$0] == nil }.reversed()
         let unused: [FileName] = catalog.unused(archive.lengths.keys, by: Set(outcome.staying.keys))
         outcome.freedBytes = unused.reduce(0) { $0 + (archive.lengths[$1] ?? 0) }
-        await observer.tidy { outcome.freedBytes += try await pruneChanges(saved, archive, staying: outcome.staying) }
+        await observer.tidy { outcome.freedBytes += try await pruneChanges(saved, archive, catalog, after: outcome) }
         guard !isDryRun else { return outcome }
         do {
             try await target.delete(unused)
@@ -161,12 +161,15 @@ public struct PruneRun: Sendable {
     }
 
     /// Deletes the changes that only weekly, monthly or deleted backups need. Returns their length.
-    private func pruneChanges(_ saved: ChangeArchive?, _ archive: BackupArchive, staying: [Int: Retention.Reason])
-        async throws -> Int
-    {
-        guard let changes, let saved, !saved.lengths.isEmpty,
-            let oldest = staying.filter({ $0.value != .weekly && $0.value != .monthly }).keys.min()
+    private func pruneChanges(
+        _ saved: ChangeArchive?, _ archive: BackupArchive, _ catalog: BackupCatalog, after outcome: Outcome
+    ) async throws -> Int {
+        guard let changes, let saved, !saved.lengths.isEmpty, let first = outcome.staying.keys.min(),
+            var oldest = outcome.staying.filter({ $0.value != .weekly && $0.value != .monthly }).keys.min()
         else { return 0 }
+        // They may be the last copy of what the cluster has lost, also if no backup is due for deletion.
+        if outcome.hold != nil { oldest = first }
+        if oldest > first, outcome.deleted.isEmpty, await hold(catalog, in: archive, saved) != nil { oldest = first }
         let unused: [ChangeName] = saved.names(upTo: try await archive.lastChange(before: oldest))
         for name in unused where !isDryRun {
             try await changes.delete("\(name)")
