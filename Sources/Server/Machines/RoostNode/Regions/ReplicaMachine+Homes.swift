@@ -9,12 +9,6 @@ import RoostServerCore
 
 /// With regions, an owner serves only what is at home with it: it has the address's register, and no fence.
 extension ReplicaMachine {
-    /// Users with a new mark: of a move that is not finished, and of one that is.
-    struct Homes: Sendable {
-        var unfinished: [(user: Address, stage: HomeMark.Stage)] = []
-        var settled: [Address] = []
-    }
-
     /// What an owner does with a request.
     enum HomeRuling: Sendable {
         case serve
@@ -77,22 +71,16 @@ extension ReplicaMachine {
 
     func isFenced(_ whole: Address) -> Bool { accounts.isFenced(whole) }
 
-    mutating func takeUnfinishedMoves() -> [(user: Address, stage: HomeMark.Stage)] {
-        exchange(&homes.unfinished, with: [])
-    }
+    mutating func takeUnfinishedMoves() -> [(user: Address, stage: HomeMark.Stage)] { homes.takeUnfinished() }
 
-    mutating func takeSettledMoves() -> [Address] { exchange(&homes.settled, with: []) }
+    mutating func takeSettledMoves() -> [Address] { homes.takeSettled() }
 
     /// Applies the mark of a user or a group. The claim of a name looks like a group's `here`.
     mutating func takeHome(_ value: [UInt8], of user: Address, into actions: inout [ShardAction]) {
         guard case let mark = HomeMark(stored: value), case let before = accounts.setHomeMark(mark, of: user),
             before != mark, let mark
         else { return }
-        if mark.isUnderWay {
-            homes.unfinished.append((user, mark.stage))
-        } else if before != nil {
-            homes.settled.append(user)
-        }
+        homes.note(mark, of: user, isFirst: before == nil)
         guard mark.stage != .here else {
             if before != nil, !user.isGroup { waiting.note(.accountChanged, of: user, &accounts) }
             if hasPendingWork(user) { unsequencedGroups.append(user) }

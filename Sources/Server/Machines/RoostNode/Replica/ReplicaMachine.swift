@@ -47,7 +47,7 @@ struct ReplicaMachine: Sendable {
     var gaps = GapWatch()
     var losses = LossReporter()
     var deletions = DeletionQueue()
-    var homes = Homes()
+    var homes = ChangedMarks()
     /// Groups with messages or member changes that are not sequenced yet.
     var unsequencedGroups: OrderedSet<Address> = []
     /// People with a new identity on this disk, of which the gateways must be told.
