@@ -28,4 +28,17 @@ package struct Closings: ClusterRecord {
         get { entries["\(region)"] }
         set { entries["\(region)"] = newValue }
     }
+
+    /// Throws while another region that closes has a record. Its next pass would undo the removal of the copy.
+    package static func requireMoved(_ type: (some ClusterRecord).Type, key: String, in registers: any RegisterService)
+        async throws(Denial)
+    {
+        guard !registers.otherRegions.isEmpty else { return }
+        let closings: Closings = try await Closings(in: registers)
+        for region in registers.otherRegions where closings[region]?.isEmpty == false {
+            guard try await registers.pinned(to: region).record(type, key: key) == nil else {
+                throw Denial(.unavailable, .unavailable, "it is moving out of a region that closes: try again later")
+            }
+        }
+    }
 }

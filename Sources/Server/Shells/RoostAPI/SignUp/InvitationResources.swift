@@ -104,6 +104,7 @@ package struct InvitationResources: ClientFeature {
         guard let invitation = try await store.registers.record(Invitation.self, key: id),
             isForOperators || invitation.inviter == user?.text
         else { throw Denial.unknownInvitation }
+        try await Closings.requireMoved(Invitation.self, key: id, in: admission.registers)
         try await store.remove([id], of: invitation.inviter)
         guard isForOperators else { return Response(status: .noContent) }
         return try .uncached(InvitationAnswer(invitation, id: id), request, context)
