@@ -165,3 +165,15 @@ class Closing(Globe):
         self.ada.send(self.group)
         with self.bob.session() as socket:
             wait_for("the message", lambda: frame(socket, "message")["body"] == "aGk=")
+
+    def test_a_damaged_file_keeps_it_from_counting_as_empty(self):
+        self.begin()
+        # Then one pass is enough. A second could find that the damage has become an open loss.
+        self.close()
+        self.close("--cancel")
+        file = upload(self.asia, self.bob.token, nodes.random_file(self.folder, 9))
+        (copy,) = copies([self.asia], file)
+        with copy.open("r+b") as stored:
+            stored.write(bytes(9))
+        self.assertIn("damaged files: 1", self.close(code=1))
+        self.assertIn("not empty yet", self.operate(self.europe, "region", "list"))

@@ -69,7 +69,7 @@ struct CloseRegionCommand: AsyncParsableCommand {
         var (last, repeats): (RegionStock, Int) = (RegionStock(), 0)
         while repeats < Self.repeatsMax {
             let answer: ClosingAnswer = try await post("", into: into)
-            if answer.closed { return answer }
+            if answer.found.isEmpty { return answer }
             say("A pass has worked on \(answer.found.text). Looking for more.")
             (last, repeats) = (answer.found, answer.found == last ? repeats + 1 : 0)
             try await Task.sleep(for: .seconds(repeats))

@@ -1,3 +1,6 @@
+import RoostCore
+import RoostRegisters
+
 /// What only one region has, and the service would lose with it.
 package struct RegionStock: Codable, Equatable, Sendable {
     /// Deleted ones count, because they keep their names.
@@ -28,6 +31,18 @@ package struct RegionStock: Codable, Equatable, Sendable {
         RegionStock(
             accounts: one.accounts + other.accounts, groups: one.groups + other.groups, files: one.files + other.files,
             records: one.records + other.records, damagedFiles: one.damagedFiles + other.damagedFiles)
+    }
+
+    /// The users and groups that are on their way to a region, which may not know of them yet.
+    package static func moving(_ wholes: [Address], from registers: any RegisterService, to region: ClusterID)
+        async throws -> RegionStock
+    {
+        try await sum(of: wholes.filter { $0.kind != .claim }) { whole in
+            guard let mark = try await registers.local.homeMark(of: whole), mark.region == region,
+                mark.stage == .leaving || mark.stage == .released
+            else { return RegionStock() }
+            return whole.isGroup ? RegionStock(groups: 1) : RegionStock(accounts: 1)
+        }
     }
 
     /// The sum over elements that are handled side by side.

@@ -26,6 +26,8 @@ package struct ClosingPage: Codable, Sendable {
     static let registers = Topic<Question, ClosingPage>("closing-registers", .json, .json, timeout: .seconds(600))
     /// For the other one, which fetches the files.
     package static let files = Topic<Question, ClosingPage>("closing-files", .json, .json, timeout: .seconds(1800))
+    /// For all that stay, which count their moves into the closing region.
+    static let arrivals = Topic<Question, ClosingPage>("closing-arrivals", .json, .json, timeout: .seconds(600))
 
     let found: RegionStock
     let next: Int?

@@ -40,6 +40,11 @@ struct RegionCloser: Sendable {
         control.questions.answer(Self.settle) { [self] in try await control.closingGate.settle() }
         calls.answer(Self.note) { [self] in try await take($0) }
         calls.answer(ClosingPage.registers) { [self] in try await page($0, of: try await accounts.walk()) }
+        calls.answer(ClosingPage.arrivals) { [self] question in
+            let (wholes, next): ([Address], Int?) = try await accounts.walk().page(at: question.cursor)
+            let closing: ClusterID = try question.partner(in: calls).id
+            return ClosingPage(found: try await .moving(wholes, from: control.registers, to: closing), next: next)
+        }
         calls.answer(Self.check) { [self] isClosing in
             try await settleMembers()
             guard isClosing, await !losses.openLosses().isEmpty else { return }
@@ -58,9 +63,15 @@ struct RegionCloser: Sendable {
         let (source, target): (Region, Region) = try await prepare(request)
         do {
             try await spread(Closings.Entry(into: target.name, isEmpty: false), of: source)
-            let found: RegionStock = try await pass(from: source, to: target, moves: true)
-            if found.isEmpty { try await spread(Closings.Entry(into: target.name, isEmpty: true), of: source) }
-            return ClosingAnswer(found: found, closed: found.isEmpty)
+            var found = RegionStock()
+            // Before the pass, which then finds each move that has ended.
+            for other in try await control.ring().regions.active where other.id != source.id {
+                found = try await found + sum(ClosingPage.arrivals, of: other, partner: source, moves: false)
+            }
+            found = try await found + pass(from: source, to: target, moves: true)
+            let isClosed: Bool = found == RegionStock()
+            if isClosed { try await spread(Closings.Entry(into: target.name, isEmpty: true), of: source) }
+            return ClosingAnswer(found: found, closed: isClosed)
         } catch let refusal as Denial where refusal.isTemporary {
             throw Denial.retry("\(refusal.text). Keep region \(source.name) running, and run this command again")
         }
@@ -119,14 +130,18 @@ struct RegionCloser: Sendable {
     }
 
     private func pass(from source: Region, to target: Region, moves: Bool) async throws -> RegionStock {
-        var found = RegionStock()
-        for (topic, asked, partner) in [(ClosingPage.registers, source, target), (ClosingPage.files, target, source)] {
-            var next: Int? = 0
-            while let cursor = next {
-                let question = ClosingPage.Question(partner: "\(partner.id)", cursor: cursor, moves: moves)
-                let page: ClosingPage = try await calls.ask(asked, topic, question)
-                (found, next) = (found + page.found, page.next)
-            }
+        try await sum(ClosingPage.registers, of: source, partner: target, moves: moves)
+            + sum(ClosingPage.files, of: target, partner: source, moves: moves)
+    }
+
+    private func sum(_ topic: Topic<ClosingPage.Question, ClosingPage>, of asked: Region, partner: Region, moves: Bool)
+        async throws -> RegionStock
+    {
+        var (found, next): (RegionStock, Int?) = (RegionStock(), 0)
+        while let cursor = next {
+            let question = ClosingPage.Question(partner: "\(partner.id)", cursor: cursor, moves: moves)
+            let page: ClosingPage = try await calls.ask(asked, topic, question)
+            (found, next) = (found + page.found, page.next)
         }
         return found
     }
