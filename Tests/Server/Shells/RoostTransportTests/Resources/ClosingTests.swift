@@ -1,0 +1,59 @@
+import Foundation
+import RoostAPI
+import RoostCore
+import RoostRegisters
+import Testing
+
+@Suite struct ClosingTests {
+    private struct TwoRegions: RegisterService {
+        let own = MemoryRegisters()
+        let other = MemoryRegisters()
+        let otherRegions: [ClusterID]
+        let storesGroupSignatures = true
+
+        func perform(_ request: RegisterRequest) async -> RegisterAnswer {
+            guard case .inRegion(_, let address, nil) = request else { return await own.perform(request) }
+            return await other.perform(.read(address))
+        }
+    }
+
+    private struct Ticket: ClusterRecord {
+        static let kind: StoredKind = .invitation
+    }
+
+    private let asia: ClusterID
+
+    init() throws { asia = try #require(ClusterID("c44536d1-30cc-49ea-bd2c-6c1c422ad0fe")) }
+
+    @Test func `the first format is read`() async throws {
+        let tests = (0..<5).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
+        let sample = Array(try Data(contentsOf: tests.appending(path: "released/records/closings")))
+        let registers = MemoryRegisters()
+        _ = await registers.perform(.change(Closings.address(of: Closings.key), .replace([], with: sample)))
+        let closings = try await Closings(in: registers)
+        #expect(closings[asia] == Closings.Entry(into: "europe", isEmpty: true))
+    }
+
+    @Test(arguments: HomeMark.Stage.allCases)
+    func `a move into the region counts until it has ended`(stage: HomeMark.Stage) async throws {
+        let (registers, ada) = (MemoryRegisters(), try #require(Address("ada")))
+        let mark = HomeMark(version: 1, region: asia, stage: stage)
+        _ = await registers.perform(.change(ada.part(.home), .replace([], with: mark.encode())))
+        let found = try await RegionStock.moving([ada], from: registers, to: asia)
+        let elsewhere = try await RegionStock.moving([ada], from: registers, to: ClusterID(high: 1, low: 1))
+        let wanted = stage == .leaving || stage == .released ? 1 : 0
+        #expect(found.accounts == wanted)
+        #expect(elsewhere.isEmpty)
+    }
+
+    @Test func `a record has not moved while the closing region has it`() async throws {
+        let regions = TwoRegions(otherRegions: [asia])
+        try await regions.other.update(Ticket.self, key: "a") { $0 = Ticket() }
+        try await Closings.requireMoved(Ticket.self, key: "a", in: regions)
+        var closings = Closings()
+        closings[asia] = Closings.Entry(into: "europe", isEmpty: false)
+        try await regions.update(Closings.self, key: Closings.key) { $0 = closings }
+        await #expect(throws: Denial.self) { try await Closings.requireMoved(Ticket.self, key: "a", in: regions) }
+        try await Closings.requireMoved(Ticket.self, key: "b", in: regions)
+    }
+}
