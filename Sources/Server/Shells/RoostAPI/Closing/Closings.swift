@@ -1,5 +1,6 @@
 import RoostCore
 import RoostRegisters
+import RoostTransport
 
 /// The regions that are being closed. Each region has a copy. An entry means nothing once its region is retired.
 package struct Closings: ClusterRecord {
