@@ -74,7 +74,9 @@ struct SimulationTests {
     @Test(arguments: 1...UInt64(3))
     func `a group goes on beyond its window while a region is silent`(seed: UInt64) throws {
         let shape = "regions=2 nodes=6 slots=8 plain-gossip=1 people=4 messages=1 groups=1 group-messages=2"
-        let options = try #require(SimulationOptions("\(shape) safety-seconds=4 isolation=1 backlog=600"))
+        var options = try #require(SimulationOptions("\(shape) safety-seconds=4 isolation=1 backlog=600"))
+        // Then the group is also told to move while it catches up.
+        options.groupMoves = seed > 1 ? 1 : 0
         var simulation = Simulation(seed: seed, options: options)
         #expect(simulation.run().violations.isEmpty, "roost-sim --seed \(seed) --options '\(options)' --trace")
     }

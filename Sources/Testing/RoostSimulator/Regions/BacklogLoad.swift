@@ -28,6 +28,9 @@ enum BacklogLoad {
 
     static func disturbCatchUp(in run: inout Simulation) {
         for index in 0..<run.options.people { run.writers.writeToEverybody(index, by: run.nodes.homes) }
+        for group in run.groupOrder.groups where run.options.groupMoves > 0 {
+            run.submit(run.moveLoad.move(group.address))
+        }
         reconnectAndCrash(in: &run)
     }
 

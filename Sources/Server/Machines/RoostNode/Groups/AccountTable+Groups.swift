@@ -38,10 +38,10 @@ extension AccountTable {
         return order(of: group).map { !$0.window.isEmpty } ?? false
     }
 
-    /// Whether a group's mailbox keeps numbers for members who were cut off.
+    /// Whether a group's mailbox keeps numbers for members who were cut off. Behind a fence, they are no work here.
     func hasBacklog(_ group: Address) -> Bool {
         let key: StreamKey = .ofBacklog(of: group)
-        return stream(key, of: group).map { $0.top > $0.watermark(of: key.device) } ?? false
+        return stream(key, of: group).map { $0.top > $0.watermark(of: key.device) && !isFenced(group) } ?? false
     }
 
     /// Changes whenever a sequencer closes numbers or works on the backlog.
