@@ -9,7 +9,7 @@ extension ClusterProcessTests {
     /// This program beside nodes that claim to be older or newer.
     @Suite(.serialized) struct Versions {
         private static let older = ["--pretend-versions", "5,6"]
-        private static let newer = ["--pretend-versions", "9,10,unknown-feature"]
+        private static let newer = ["--pretend-versions", "10,11,unknown-feature"]
         private static let finalize = ["upgrade", "finalize", "--yes", "--json"]
 
         @Test func `neighbouring versions serve together, and the cluster's version keeps the others out`() async throws
@@ -29,23 +29,23 @@ extension ClusterProcessTests {
                 // The last offer of a silent member does not count.
                 try await cluster[2].kill()
                 let silent = try await cluster[1].operators().request(
-                    .POST, "/admin/v1/upgrade/finalize", json: Array(#"{"version":9}"#.utf8))
+                    .POST, "/admin/v1/upgrade/finalize", json: Array(#"{"version":10}"#.utf8))
                 try #require(String(decoding: silent.body, as: UTF8.self).contains("NODE_DEAD"))
                 try await cluster[2].start()
                 try await canFinalize(cluster)
 
                 #expect(try await cluster.roost(["upgrade", "finalize"]).code == 1, "it needs a confirmation")
-                for previous in [6, 9] {
+                for previous in [6, 10] {
                     let printed = try await cluster[1].operate(Self.finalize)
                     let outcome = try JSONDecoder().decode([String: Int].self, from: Data(printed.utf8))
-                    #expect(outcome == ["previousVersion": previous, "clusterVersion": 9])
+                    #expect(outcome == ["previousVersion": previous, "clusterVersion": 10])
                 }
 
                 _ = try await cluster[1].stop()
                 try await refuses(cluster, cluster[1], Self.older, saying: "too old")
                 try Data().write(to: cluster[1].log)
                 try await cluster[1].start(adding: Self.newer)
-                try await serves(cluster, linkVersion: 9)
+                try await serves(cluster, linkVersion: 10)
             }
         }
 
@@ -55,14 +55,14 @@ extension ClusterProcessTests {
                 try await cluster.form()
                 let alice = try await cluster.register("alice")
                 for node in cluster.nodes { _ = try await node.stop() }
-                for node in cluster.nodes { try await node.start(adding: ["--pretend-versions", "10,11"]) }
+                for node in cluster.nodes { try await node.start(adding: ["--pretend-versions", "11,12"]) }
                 try await cluster.ready(cluster.nodes)
                 let again = try await NodeResources(cluster[2].address).logIn("alice", password: "correct horse alice")
                 #expect(again.user == alice.user)
-                try await wait(for: "all members to support version 11") {
-                    try await cluster.roost(["upgrade", "status"]).printed.contains("version 11. To finish")
+                try await wait(for: "all members to support version 12") {
+                    try await cluster.roost(["upgrade", "status"]).printed.contains("version 12. To finish")
                 }
-                #expect(try await cluster[1].operate(Self.finalize).contains(/"clusterVersion" : 11/))
+                #expect(try await cluster[1].operate(Self.finalize).contains(/"clusterVersion" : 12/))
             }
         }
 
@@ -70,7 +70,7 @@ extension ClusterProcessTests {
             try await TestCluster.prepare(2) { cluster in
                 try await cluster[1].start()
                 _ = try await cluster[1].operate(["init"])
-                try await cluster[2].start(adding: ["--pretend-versions", "10,11"])
+                try await cluster[2].start(adding: ["--pretend-versions", "11,12"])
                 for node in cluster.nodes {
                     try await wait(for: "a refusal") { try node.logText().contains("without a common version") }
                     let metrics = String(decoding: try await node.operators().get("/metrics"), as: UTF8.self)
@@ -78,7 +78,7 @@ extension ClusterProcessTests {
                     #expect(try !node.logText().contains("link up"))
                 }
                 let add = try await cluster.roost(["add", "n2", "--yes", "--detach"])
-                #expect(add.code == 1 && add.printed.contains("does not support version 9"), "\(add.printed)")
+                #expect(add.code == 1 && add.printed.contains("does not support version 10"), "\(add.printed)")
 
                 _ = try await cluster[2].stop()
                 try await refuses(cluster, cluster[2], Self.older, saying: "too old")
@@ -103,8 +103,8 @@ extension ClusterProcessTests {
         }
 
         private func canFinalize(_ cluster: TestCluster) async throws {
-            try await wait(for: "all members to support version 9") {
-                try await cluster.roost(["upgrade", "status"]).printed.contains("All members support version 9")
+            try await wait(for: "all members to support version 10") {
+                try await cluster.roost(["upgrade", "status"]).printed.contains("All members support version 10")
             }
         }
 

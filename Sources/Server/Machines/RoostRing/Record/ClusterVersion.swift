@@ -4,7 +4,7 @@ public typealias ClusterVersion = UInt8
 
 extension EpochRecord {
     /// The versions that this program speaks on links: its own and at least the two before.
-    public static let supportedVersions: ClosedRange<ClusterVersion> = 6...9
+    public static let supportedVersions: ClosedRange<ClusterVersion> = 6...10
 
     /// The version of the first release. A program reads the stored data of every version from this one to its own.
     public static let oldestStoredVersion: ClusterVersion = 5
@@ -20,4 +20,7 @@ extension EpochRecord {
 
     /// From this version on, the record can list regions.
     public static let regionsVersion: ClusterVersion = 9
+
+    /// From this version on, a group can keep a backlog for members in a region that is cut off.
+    public static let backlogVersion: ClusterVersion = 10
 }

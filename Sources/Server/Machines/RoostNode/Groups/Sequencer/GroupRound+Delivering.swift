@@ -82,7 +82,7 @@ extension GroupRound {
             enter(.readingBacklog)
             return actions.append(.read(group.part(.backlog)))
         }
-        progress.passedOver = []
+        if !progress.holdsWindow { progress.passedOver = [] }
         enter(.fetching)
         fetchNext(now: now, into: &actions)
     }
@@ -207,7 +207,7 @@ extension GroupRound {
         chunkStored(now: now, into: &actions)
     }
 
-    /// Goes on when each member has the chunk, or will get it from the backlog.
+    /// Goes on when each member has the chunk, or will get it from the backlog or the held window.
     mutating func chunkStored(now: Instant, into actions: inout [Action]) {
         for assignment in delivery.chunk {
             guard case .message(let key, let number) = assignment.item else { continue }
@@ -220,7 +220,7 @@ extension GroupRound {
         let mayStay =
             changes.isEmpty && delivery.publishedNumber == 0 && delivery.lagging.isEmpty && !delivery.closes
             && now < progress.closeAt && snapshot?.order.window.count ?? 0 < GroupRound.openNumbersMax
-        guard mayStay else { return finish(now: now, into: &actions) }
+        guard mayStay || progress.holdsWindow else { return finish(now: now, into: &actions) }
         guard let last = delivery.chunk.last else { return end(.idle, into: &actions) }
         progress.storedUpTo = last.number
         progress.closeAt = min(progress.closeAt, now + GroupRound.closeDelay)

@@ -49,6 +49,15 @@ extension GroupRound {
     /// Decides between the backlog and the window.
     private mutating func chooseTurn(by slotOf: (Address) -> Slot?, now: Instant, into actions: inout [Action]) {
         guard var backlog = delivery.backlog, let snapshot else { return }
+        if progress.holdsWindow {
+            guard backlog.behind.isEmpty else {
+                // Another owner already knows the new version. The held numbers may have no debts yet.
+                progress = Progress(incomplete: progress.incomplete)
+                return end(.outdated, into: &actions)
+            }
+            enter(.fetching)
+            return fetchNext(now: now, into: &actions)
+        }
         progress.passedOver = backlog.behind.filter { slotOf($0) == nil }
         if progress.passedOver != backlog.behind, progress.catchUps < GroupRound.catchUpsMax {
             progress.catchUps += 1
@@ -94,6 +103,11 @@ extension GroupRound {
             backlog.endCatchUp(at: last.number, without: progress.passedOver, vanished: delivery.vanished)
             return propose(backlog, into: &actions)
         }
+        // Release 0.7 does not deliver a backlog, so none begins while it may run here.
+        if ring.clusterVersion < EpochRecord.backlogVersion, backlog.behind.isEmpty, !progress.passedOver.isEmpty {
+            progress.holdsWindow = true
+        }
+        if progress.holdsWindow { return chunkStored(now: now, into: &actions) }
         let absent: Set<Address> = backlog.behind.union(progress.passedOver)
         var missed: [(message: FanOut.Message, members: [Group.Member])] = []
         for assignment in delivery.chunk where !isFinished(assignment) {

@@ -56,6 +56,8 @@ struct GroupRound: Sendable {
         var closeAt = Instant.distantFuture
         /// Members in regions that are cut off. Their numbers go to the backlog.
         var passedOver: Set<Address> = []
+        /// Whether their numbers stay in the window instead, because the cluster's version allows no backlog.
+        var holdsWindow: Bool = false
         /// How many rounds in a row have delivered the backlog instead of the window.
         var catchUps: Int = 0
 
@@ -141,7 +143,7 @@ struct GroupRound: Sendable {
     mutating func begin(from snapshot: Snapshot?, hasNewWork: Bool, now: Instant, into actions: inout [Action]) {
         guard let snapshot else { return actions.append(.read(group.part(.order))) }
         (self.snapshot, isInherited) = (snapshot, true)
-        if progress.isOpen, delivery.closes, !hasNewWork {
+        if progress.isOpen, delivery.closes, !hasNewWork, !progress.holdsWindow {
             return finish(now: now, into: &actions)
         }
         collect(now: now, into: &actions)

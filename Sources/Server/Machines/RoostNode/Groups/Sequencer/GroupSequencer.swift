@@ -172,6 +172,7 @@ struct GroupSequencer: Sendable {
                 forget(group)
                 continue
             }
+            if work.progress.holdsWindow, keepsHolding(group, registers, view, now: now), !work.hasNewWork { continue }
             if !work.progress.passedOver.isEmpty, !work.hasNewWork, !work.progress.isOpen,
                 generation == work.generationSeen, replica.hasOnlyBacklog(group)
             {
@@ -191,6 +192,22 @@ struct GroupSequencer: Sendable {
         for group in turns {
             start(group, rank: view.rank(for: group), replica: &replica, now: now)
         }
+    }
+
+    /// Whether a held window must wait longer. Otherwise all of it is delivered again, to members or to the backlog.
+    private mutating func keepsHolding(
+        _ group: Address, _ registers: RegisterOperations, _ view: GatewayView, now: Instant
+    ) -> Bool {
+        guard let ring, let progress = groups[group]?.progress else { return false }
+        guard ring.clusterVersion < EpochRecord.backlogVersion,
+            progress.passedOver.allSatisfy({ registers.reachableSlot(of: $0, in: ring, view) == nil })
+        else {
+            groups[group]?.progress = GroupRound.Progress(incomplete: progress.incomplete)
+            return false
+        }
+        groups[group]?.checkAt = now + GroupSequencer.takeoverDelay
+        groups[group]?.progress.closeAt = now + GroupSequencer.takeoverDelay
+        return true
     }
 
     /// Lets a backlog rest until one of its members is within reach. Then the first owner begins before the others.
