@@ -15,9 +15,12 @@ def body(number):
     return base64.b64encode(f"egg {number}".encode()).decode()
 
 
-class Backlog(Globe):
+class TwoRegions(Globe):
+    def start_europe(self):
+        return self.enterContext(self.cluster(0)).nodes[0]
+
     def setUp(self):
-        self.europe, self.asia = (self.enterContext(self.cluster(place)).nodes[0] for place in range(2))
+        self.europe, self.asia = self.start_europe(), self.enterContext(self.cluster(1)).nodes[0]
         regions.link(self.europe, self.asia, "asia")
         regions.wait_until_linked([self.europe, self.asia])
         self.ada, self.priya, self.ravi = Device(self.europe), Device(self.asia), Device(self.asia)
@@ -54,6 +57,46 @@ class Backlog(Globe):
         answer = self.ada.request("GET", f"/v1/messages/{message}")
         return answer != "RATE_LIMITED" and {reader["user"] for reader in answer["readers"] if reader["delivered"]}
 
+
+class BeforeFinalizing(TwoRegions):
+    def start_europe(self):
+        node = self.enterContext(self.cluster(0, "--pretend-versions", "6,9")).nodes[0]
+        node.kill()
+        place = node.command.index("--pretend-versions")
+        del node.command[place:place + 2]
+        node.start()
+        node.wait_until_ready()
+        return node
+
+    def fill_the_window(self):
+        self.asia.kill()
+        self.send(range(1, 551))
+        self.receives(self.ada, range(1, 501))
+        self.ada.request("DELETE", f"/v1/groups/{self.group}/members/{self.ravi.name}")
+        self.assertFalse(self.is_in_force())
+
+    def is_in_force(self):
+        return self.ada.request("GET", f"/v1/groups/{self.group}")["inForce"]
+
+    def catch_up(self):
+        self.asia.start()
+        self.asia.wait_until_ready()
+        self.receives(self.priya, range(1, 551))
+
+    def test_the_window_waits_and_no_backlog_can_move_in(self):
+        refusal = self.operate(self.europe, "region", "close", "asia", "--into", "europe", "--yes", code=1)
+        self.assertIn("roost upgrade finalize", refusal)
+        self.fill_the_window()
+        self.catch_up()
+
+    def test_finalizing_turns_the_window_into_a_backlog(self):
+        self.fill_the_window()
+        self.operate(self.europe, "upgrade", "finalize", "--yes")
+        wait_for("the removal", self.is_in_force)
+        self.catch_up()
+
+
+class Backlog(TwoRegions):
     def test_more_than_a_window_passes_a_restart_and_changes_of_members(self):
         jonas, path = Device(self.europe), f"/v1/groups/{self.group}"
         self.asia.kill()

@@ -41,6 +41,7 @@ package struct Administration {
         let signUps = RegionSignUps(control: control, admission: admission, logger: logger)
         let generations = GenerationWatch(desk: desk, logger: logger)
         let closer = RegionCloser(accounts: lostAccounts, losses: losses)
+        BacklogSearch(control: control).answer(with: lostAccounts)
         let regions = RegionResources(desk: desk, signUps: signUps, closer: closer)
         let notes = ClusterNotes(registers: registers, audit: port.audit)
         let surveyor = ClusterSurveyor(

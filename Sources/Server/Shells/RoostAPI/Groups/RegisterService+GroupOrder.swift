@@ -8,6 +8,16 @@ extension RegisterService {
         return GroupOrder(stored: value)
     }
 
+    /// The groups at these addresses of this region whose backlogs have messages for a name.
+    package func groups(among wholes: [Address], withBacklogFor name: UserName) async throws -> [Address] {
+        try await wholes.filter(\.isGroup).mapSideBySide { group -> [Address] in
+            // A group may have moved to a region that was searched before.
+            let home: any RegisterService = try await local.homeMark(of: group)?.stage ?? .here == .here ? local : self
+            let backlog = try GroupBacklog(decoding: try await home.perform(.read(group.part(.backlog))).value())
+            return backlog.debts.contains { $0.member.address.user == name } ? [group] : []
+        }.flatMap { $0 }
+    }
+
     /// Takes names out of a group's backlog, so that their next holders do not get it.
     func dropBacklog(of group: Address, for members: Set<Address>) async throws {
         _ = try await update(group.part(.backlog)) { stored in

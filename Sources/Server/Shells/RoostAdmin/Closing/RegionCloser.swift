@@ -109,6 +109,12 @@ struct RegionCloser: Sendable {
             }
             try await calls.ask(region, Self.check, region.id == source.id)
         }
+        // A backlog moves with its group, and release 0.7 must never get one.
+        if try await calls.keepsBacklogs(source), try await !calls.keepsBacklogs(target) {
+            throw Denial(
+                .conflict, "UNSUPPORTED_VERSION",
+                "region \(target.name) has an older cluster version: run roost upgrade finalize there first")
+        }
         return (source, target)
     }
 

@@ -134,6 +134,7 @@ struct RegionResources: AdminFeature {
     }
 
     /// Takes a name that is being released out of the other regions' contacts. Returns how many had it.
+    /// Throws while a group's backlog has messages for it.
     func forgetAbroad(_ name: UserName) async throws -> Int {
         if let home = try await desk.control.foreignHome(of: Address(name)) {
             throw Denial(.conflict, .badRequest, Denial.elsewhere(name, in: home).text)
@@ -148,6 +149,7 @@ struct RegionResources: AdminFeature {
                     (next, count) = (page.next, count + page.count)
                 }
             }
+            try await BacklogSearch(control: desk.control).requireNone(for: name)
         } catch {
             throw Denial(.unavailable, .unavailable, Denial(any: error).text)
         }

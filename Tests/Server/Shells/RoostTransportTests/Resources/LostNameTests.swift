@@ -57,6 +57,18 @@ struct LostNameTests {
         #expect(try await [knowsSomebody(alice), knowsSomebody(bob)] == [false, false])
     }
 
+    @Test func `a backlog is found although no member list has the name`() async throws {
+        let groups = [Address(group: 7), Address(group: 8)]
+        for (group, name) in zip(groups, [alice, bob]) {
+            var backlog = GroupBacklog()
+            _ = backlog.add([.init(to: Address(name), since: 1, first: 1, numbers: 2...9)])
+            _ = await registers.perform(.change(group.part(.backlog), .replace([], with: backlog.encode())))
+        }
+        #expect(try await registers.groups(among: groups, withBacklogFor: bob) == [groups[1]])
+        registers.fail(with: .unavailable, at: groups[1].part(.backlog))
+        await #expect(throws: Denial.self) { try await registers.groups(among: groups, withBacklogFor: bob) }
+    }
+
     @Test func `a group in a lost slot brings its members into the search, unless their own loss stays open`() throws {
         let (count, group): (SlotCount, Address) = (.standard, Address(group: 7))
         let slots: [Slot] = [group, Address(alice), Address(bob), Address(group: 8)].map { count.slot(of: $0) }
