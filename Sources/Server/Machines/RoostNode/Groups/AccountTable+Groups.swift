@@ -44,6 +44,10 @@ extension AccountTable {
         return stream(key, of: group).map { $0.top > $0.watermark(of: key.device) && !isFenced(group) } ?? false
     }
 
+    func hasOnlyBacklog(_ group: Address, rewind: Restoration?) -> Bool {
+        hasBacklog(group) && !hasPendingWork(group, rewind: rewind)
+    }
+
     /// Changes whenever a sequencer closes numbers or works on the backlog.
     func generation(of group: Address) -> UInt64 {
         let ofOrder: UInt64 = order(of: group)?.generation ?? 0

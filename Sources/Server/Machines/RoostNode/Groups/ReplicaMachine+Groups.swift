@@ -16,9 +16,7 @@ extension ReplicaMachine {
         accounts.hasPendingWork(group, rewind: ring?.rewind) || accounts.hasBacklog(group)
     }
 
-    func hasOnlyBacklog(_ group: Address) -> Bool {
-        accounts.hasBacklog(group) && !accounts.hasPendingWork(group, rewind: ring?.rewind)
-    }
+    func hasOnlyBacklog(_ group: Address) -> Bool { accounts.hasOnlyBacklog(group, rewind: ring?.rewind) }
 
     /// Queues all groups with pending work. Needed at startup and when owners or links change.
     mutating func noteUnsequencedGroups() {
