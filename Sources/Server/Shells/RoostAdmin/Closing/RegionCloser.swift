@@ -83,7 +83,7 @@ struct RegionCloser: Sendable {
     func warning(about name: String) async -> String? {
         do {
             let source: Region = try await region(name)
-            guard try await calls.ask(source, RegionDesk.check, ()).findsLostNames == true,
+            guard try await calls.isUpgraded(source),
                 let own = try await control.ring().region
             else { return nil }
             let into: String = try await Closings(in: control.registers)[source.id]?.into ?? own.name
@@ -115,7 +115,7 @@ struct RegionCloser: Sendable {
         let active: [Region] = try await control.ring().regions.active
         try Self.requireNoOther(than: source, among: active, in: try await Closings(in: control.registers))
         for region in active {
-            guard try await calls.ask(region, RegionDesk.check, ()).findsLostNames == true else {
+            guard try await calls.isUpgraded(region) else {
                 throw Self.outdated("a node of region \(region.name)")
             }
             try await calls.ask(region, Self.check, region.id == source.id)

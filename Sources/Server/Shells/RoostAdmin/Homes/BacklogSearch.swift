@@ -45,9 +45,3 @@ struct BacklogSearch: Sendable {
         }
     }
 }
-
-extension RegionCalls {
-    func keepsBacklogs(_ region: Region) async throws -> Bool {
-        try await ask(region, RegionDesk.describe, ()).clusterVersion >= EpochRecord.backlogVersion
-    }
-}

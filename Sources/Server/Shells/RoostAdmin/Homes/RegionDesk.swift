@@ -195,3 +195,14 @@ struct RegionDesk: AdminFeature, Service {
         for await _ in results {}
     }
 }
+
+extension RegionCalls {
+    /// Whether a region's nodes are newer than release 0.7.
+    func isUpgraded(_ region: Region) async throws -> Bool {
+        try await ask(region, RegionDesk.check, ()).findsLostNames == true
+    }
+
+    func keepsBacklogs(_ region: Region) async throws -> Bool {
+        try await ask(region, RegionDesk.describe, ()).clusterVersion >= EpochRecord.backlogVersion
+    }
+}

@@ -49,7 +49,7 @@ struct RegionLoss: Sendable {
     func cover(_ list: [Region], bringsBack: Bool, _ change: (HolderSettlement?) async throws -> Void) async throws
         -> [String]?
     {
-        for region in list.active where try await !findsLostNames(region) {
+        for region in list.active where try await !calls.isUpgraded(region) {
             try await change(nil)
             if await isUnfinished { try await withdraw(Loss.uncheckedRegion) }
             return nil
@@ -75,7 +75,7 @@ struct RegionLoss: Sendable {
     func alignRestored(among list: [Region]) async throws {
         for region in list.active where region.origin != region.id {
             try await patiently("Sign-ups with such names can fail: run this command again") {
-                if try await findsLostNames(region) { try await align([region]) }
+                if try await calls.isUpgraded(region) { try await align([region]) }
             }
         }
     }
@@ -83,11 +83,6 @@ struct RegionLoss: Sendable {
     /// The names that this region's losses keep closed, apart from the one of an interrupted link.
     func closedScope() async throws -> LostNameSearch.Scope? {
         try await accounts.scope(of: await exchange.openLosses().filter { $0.cause != Loss.uncheckedRegion })
-    }
-
-    /// Whether a region's nodes are newer than release 0.7.
-    func findsLostNames(_ region: Region) async throws -> Bool {
-        try await calls.ask(region, RegionDesk.check, ()).findsLostNames == true
     }
 
     /// Closes the losses with this cause, whichever node has recorded them. It releases no name.

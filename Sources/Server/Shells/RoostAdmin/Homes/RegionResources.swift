@@ -109,7 +109,7 @@ struct RegionResources: AdminFeature {
         let outcome: HomeDeparture.Outcome = try await HomeDeparture(
             registers: registers, from: region.id, to: target.id
         )
-        .begin(Address(name)) { try await desk.restoration.loss.findsLostNames(region) }
+        .begin(Address(name)) { try await desk.control.regionCalls.isUpgraded(region) }
         switch outcome {
         case .begun: return HomeAnswer(user: name.text, home: region.name, movingTo: target.name)
         case .busy: throw busy
