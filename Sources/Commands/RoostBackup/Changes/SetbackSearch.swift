@@ -49,12 +49,22 @@ public struct SetbackSearch: Sendable {
         var undone = UndoneAccounts(among: accounts)
         var before: Int? = try await backupAhead(in: archive, facts, &undone, &verdict)
         if before == nil, let last { before = try await changesAhead(of: last, in: saved, facts, &undone, &verdict) }
+        let forgotten: String? = try await forgottenLoss(of: last)
+        verdict.doubt = verdict.doubt ?? forgotten
         guard let before else { return verdict }
         var setback = Setback(
             before: min(before, number - 1), after: number, undone: BackupGaps(accounts: undone.names),
             lossAt: verdict.setback?.lossAt ?? 0, position: try await saved.end())
         setback.cover(try await cluster.lossesFoundAt())
-        return Verdict(setback: setback, isNew: true, isUnrecorded: verdict.isUnrecorded)
+        return Verdict(setback: setback, isNew: true, isUnrecorded: verdict.isUnrecorded, doubt: forgotten)
+    }
+
+    /// The doubt if a loss has left the cluster's record without an acceptance.
+    private func forgottenLoss(of last: BackupIndex?) async throws -> String? {
+        guard let last, let noted = last.notes?.losses, !noted.isEmpty,
+            try await !cluster.recordedLosses().keys.isSuperset(of: noted.map(\.key))
+        else { return nil }
+        return "It has forgotten a loss that was open during backup \(last.number)."
     }
 
     /// The newest backup that has something which the cluster has lost.

@@ -54,7 +54,8 @@ public protocol BackupCluster: Sendable {
     func checkRestore(of facts: ClusterFacts, backupAt: WallTime) async throws
     /// Closes the cluster to clients. It may be repeated.
     func beginRestore(of facts: ClusterFacts, backupAt: WallTime) async throws
-    /// Adds what a restore lacks to the record of losses. Returns false if the cluster's release has none.
+    /// Adds what a restore lacks to the record of losses. Without gaps, the loss only keeps the backups.
+    /// Returns false if the cluster's release has no record.
     func recordLoss(of gaps: BackupGaps) async throws -> Bool
     /// Opens the cluster to clients.
     func finishRestore() async throws

@@ -18,6 +18,11 @@ public struct BackupNotes: Equatable, Sendable {
     public internal(set) var setback: Setback?
     /// Whether the cluster has stored the stamp of this backup.
     var isStamped: Bool = false
+    /// The losses behind ``lost``, if the run has noted them.
+    var losses: [NotedLoss] = []
+
+    /// Whether the files in ``lost`` are known to be all that was lost.
+    var hasLostOnlyFiles: Bool { !losses.isEmpty && losses.allSatisfy(\.isOnlyFiles) }
 
     /// Whether the run could not read everything, or met an open loss.
     public var lacksData: Bool { !lacks.isEmpty || lost != nil }
@@ -34,6 +39,8 @@ public struct BackupNotes: Equatable, Sendable {
         writer.write(setback != nil)
         setback?.write(to: &writer)
         writer.write(isStamped)
+        writer.writeCount(losses.count)
+        for loss in losses { loss.write(to: &writer) }
     }
 
     /// It leaves further bytes unread, so a later release can append fields.
@@ -48,6 +55,8 @@ public struct BackupNotes: Equatable, Sendable {
         if reader.left > 0 { notes.lastChange = try ChangePosition.read(from: &reader) }
         if reader.left > 0, try reader.readBool() { notes.setback = try Setback.read(from: &reader) }
         if reader.left > 0 { notes.isStamped = try reader.readBool() }
+        let count: Int = reader.left > 0 ? try reader.readCount(limit: BackupIndex.bytesMax) : 0
+        for _ in 0..<count { notes.losses.append(try .read(from: &reader)) }
         return notes
     }
 }

@@ -4,6 +4,8 @@ import RoostCore
 struct BackupWriter {
     /// The older packs whose tables it could not read.
     private(set) var damaged: Set<FileName> = []
+    /// Compares the cluster's files with the last backup.
+    var vanished: VanishedFiles?
 
     private let run: BackupRun
     private let archive: BackupArchive
@@ -44,7 +46,12 @@ struct BackupWriter {
             index.packs.append(pack)
         }
         try await stamp()
-        if case .open(let lost) = await run.cluster.losses() { index.notes?.lost = lost }
+        try await vanished?.record(for: run)
+        if case .open(let lost) = await run.cluster.losses() {
+            let losses: [NotedLoss] = try await run.search?.cluster.recordedLosses().open ?? []
+            index.notes?.lost = lost
+            index.notes?.losses = losses
+        }
         let file: [UInt8] = index.encode()
         let spare: [UInt8] = IndexSpare(index: file, notes: index.notes, key: index.key).encode()
         (index.indexBytes, index.spareBytes) = (file.count, spare.count)
@@ -115,7 +122,9 @@ struct BackupWriter {
     }
 
     private mutating func save(_ files: any BackupFiles) async throws {
-        for (name, version) in BackupWriter.byName(try await files.list(slot)) {
+        let listed: [String: UInt64] = BackupWriter.byName(try await files.list(slot))
+        try await vanished?.compare(slot, known: known, listed: listed)
+        for (name, version) in listed {
             let key = PackEntry.Key(kind: .file, name: name)
             if let old = known[key]?.entry, old.version == version, old.pieces.allSatisfy({ known[$0] != nil }) {
                 for key in [key] + old.pieces { keep(key) }

@@ -26,7 +26,7 @@ public struct RestoreRun: Sendable {
         public let gaps: BackupGaps
         /// The files among the gaps that lack only their record, and are restored with a new one.
         public let rebuiltFiles: Set<String>
-        /// Whether the cluster's record of losses has the gaps.
+        /// Whether the cluster's record of losses has the gaps, or a doubt in place of a loss of the former cluster.
         public let isRecorded: Bool
     }
 
@@ -128,10 +128,22 @@ public struct RestoreRun: Sendable {
         return whole
     }
 
+    /// Whether this backup or a later one has met an open loss that the restore is not known to mend.
+    private func inheritsLoss(_ index: BackupIndex) async throws -> Bool {
+        var files: Set<String> = []
+        for number in archive.numbers where number >= index.number {
+            guard let notes = try await archive.indexIfUsable(number)?.notes, let lost = notes.lost else { continue }
+            guard notes.hasLostOnlyFiles else { return true }
+            files.formUnion(lost.files)
+        }
+        return try await wholeFiles(among: files, in: index) != files
+    }
+
     private func write(
         _ salvage: Salvage, damaged: Set<FileName>, lacking gaps: BackupGaps, facts: ClusterFacts
     ) async throws -> Outcome {
         let index: BackupIndex = salvage.index
+        let hasLoss: Bool = gaps.isEmpty ? try await inheritsLoss(index) : true
         try await cluster.beginRestore(of: facts, backupAt: time(of: index))
         var update = AccountUpdate(changes: replay?.changes ?? RegisterChanges(), counts: index.counts)
         do {
@@ -149,7 +161,7 @@ public struct RestoreRun: Sendable {
                 try await writes.finish(&group)
             }
             // Before the cluster opens, so that no stranger gets a lost name.
-            let isRecorded: Bool = gaps.isEmpty ? false : try await cluster.recordLoss(of: gaps)
+            let isRecorded: Bool = hasLoss ? try await cluster.recordLoss(of: gaps) : false
             try await cluster.finishRestore()
             let rebuilt = Set<String>(salvage.rebuilt.values.joined().map(\.name))
             return Outcome(counts: update.counts, gaps: gaps, rebuiltFiles: rebuilt, isRecorded: isRecorded)

@@ -53,7 +53,7 @@ struct BackupReport: Encodable {
     var reservations: [String] {
         let parts: [String?] = [
             lacks.flatMap { $0.isEmpty ? nil : "lacks \($0.summary) that its run could not read" },
-            hadOpenLoss == true ? "was made after the cluster had lost data" : nil,
+            hadOpenLoss == true ? "was made during an open loss, and may lack data" : nil,
             numberBeforeLoss.map { "may lack what backup \($0) and its changes have\(Self.examples(goneBack ?? []))" },
             isWithoutMedia == true ? "was made without media" : nil,
             isDamaged == true ? "needs a file that is damaged or missing: see roost backup verify" : nil,

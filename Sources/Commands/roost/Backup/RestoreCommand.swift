@@ -96,6 +96,10 @@ struct RestoreCommand: AsyncParsableCommand {
             if !gaps.isEmpty {
                 restored.lacks = gaps
                 opened.display.warn(RestoreCommand.advice(on: gaps, isRecorded: outcome?.isRecorded == true))
+            } else if outcome?.isRecorded == true {
+                opened.display.warn(
+                    "The former cluster had an open loss that this restore may not have mended. "
+                        + "No backup is deleted until you accept it: see roost losses.")
             }
             let rebuilt: Set<String> = outcome?.rebuiltFiles ?? []
             if !rebuilt.isEmpty {

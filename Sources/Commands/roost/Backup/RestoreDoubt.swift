@@ -32,7 +32,7 @@ struct RestoreDoubt {
 
     /// Warns. It refuses a backup without users beside earlier ones, unless the operator has chosen the number.
     func raise(on display: BackupDisplay, isChosen: Bool) throws {
-        var lines: [String] = ["Backup \(chosen.number) lacks data that the cluster had lost or could not read."]
+        var lines: [String] = ["Backup \(chosen.number) may lack data, after a loss or a failed read."]
         lines += whole.map { Self.offer($0, as: "without a known fault") } ?? ["No earlier one is known to be whole."]
         if let withUsers, withUsers.number != whole?.number { lines += Self.offer(withUsers, as: "with users") }
         display.warn((lines + unread).joined(separator: " "))

@@ -15,7 +15,11 @@ struct LossesCommand: AsyncParsableCommand {
 
     private static func fetch(from node: NodeOption) async throws -> LossesAnswer {
         do {
-            return try await node.get(path, as: LossesAnswer.self)
+            let answer: LossesAnswer = try await node.get(path, as: LossesAnswer.self)
+            guard answer.hasCluster != false || !answer.losses.isEmpty else {
+                throw Refused("This node belongs to no cluster, so it cannot tell what is lost. See roost status.")
+            }
+            return answer
         } catch ClientError.refused(_, status: 404, _, _) {
             throw Refused("This node runs a release that records no losses. Upgrade it, or ask another node.")
         }
@@ -47,17 +51,19 @@ struct LossesCommand: AsyncParsableCommand {
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "list", abstract: "Show what is lost, when it was found, and whose it was.",
-            discussion: "It exits with 0 whenever the node answers. To watch for losses, use roost status --check.")
+            discussion: "It exits with 0 whenever a member answers. To watch for losses, use roost status --check.")
 
         private static let causes: [String: String] = [
-            "damagedLog": "a damaged log", "damagedFile": "damaged files", "lostOwners": "owners that were given up",
+            "damagedLog": "a damaged log", "damagedFile": "missing or damaged files",
+            "lostOwners": "owners that were given up",
             "olderCopy": "the nodes run on an older copy of their data. roost backup list may say who has gone back",
             "incompleteBackup": "the backup that was restored lacked it",
             Loss.lostRegion: "a region that was unlinked, or restored from an earlier time",
             Loss.uncheckedRegion: "a link or an unlink that is not complete. If it has ended, run it again. "
                 + "After a restore with --alone, run roost reopen --alone",
-            Loss.uncheckedBackup: "a backup cannot tell whether the nodes run on an older copy of their data. "
-                + "If somebody has put one back, run roost losses declare. If not, accept this",
+            Loss.uncheckedBackup: "a backup cannot tell whether the nodes run on an older copy of their data, "
+                + "or was made during a loss that they no longer know. If they run on such a copy, "
+                + "run roost losses declare. Accept this if you need no older backup",
             Loss.lostRecord: "the record of losses is itself damaged or missing",
         ]
 

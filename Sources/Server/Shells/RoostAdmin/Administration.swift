@@ -55,6 +55,7 @@ package struct Administration {
             DrainResources(drain: drain, control: control),
             restoration,
             RestoredLosses(exchange: losses), OlderCopyResource(exchange: losses),
+            VanishedFilesResource(exchange: losses),
             regions,
             regions.desk,
             signUps,

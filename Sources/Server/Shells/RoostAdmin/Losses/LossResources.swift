@@ -27,6 +27,8 @@ package struct LossesAnswer: Codable, Sendable {
     package let outdated: [String]
     /// When the cluster last rewound, if ever.
     package let rewoundAtMs: WallTime?
+    /// Whether the node belongs to a cluster.
+    package let hasCluster: Bool?
 
     /// Why there may be more losses, in words.
     package var doubts: [String] {
@@ -121,7 +123,8 @@ struct LossResources: AdminFeature, Service {
             losses: book.open, accepted: book.accepted.filter { $0.cause != Loss.uncheckedRegion },
             isComplete: (unreached + repairing + unreadable + outdated).isEmpty, unreached: unreached,
             repairing: repairing, unreadable: unreadable, outdated: outdated,
-            rewoundAtMs: await exchange.control.record()?.restoration.flatMap { $0.isRewind ? $0.restoredAt : nil })
+            rewoundAtMs: await exchange.control.record()?.restoration.flatMap { $0.isRewind ? $0.restoredAt : nil },
+            hasCluster: await exchange.control.record() != nil)
     }
 
     private func openLosses() async -> [Loss] {

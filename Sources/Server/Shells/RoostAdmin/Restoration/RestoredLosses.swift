@@ -25,6 +25,6 @@ struct RestoredLosses: AdminFeature {
         }
         var lost = LostData()
         (lost.accounts, lost.files, lost.holdsAllNames) = (gaps.accounts, gaps.files, gaps.hasUnknown)
-        return try await exchange.record(lost, cause: "incompleteBackup").id
+        return try await exchange.record(lost, cause: lost == LostData() ? Loss.uncheckedBackup : "incompleteBackup").id
     }
 }

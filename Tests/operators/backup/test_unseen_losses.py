@@ -1,0 +1,95 @@
+"""Only the target knows of a loss. Its backups stay until somebody accepts that."""
+
+import contextlib
+import json
+import shutil
+import signal
+
+import pytest
+
+from harness import nodes
+from harness.http_client import request
+from harness.operating import admin_request
+from operators.damage.servers import copy, data
+from operators.restoring.case import upload
+
+from .followed_site import Site
+from .test_setbacks import causes, expect_hold_until_accepted, nightly, numbers
+
+FOLDERS = "media", "media-records"
+
+
+@pytest.fixture
+def site(roost, port):
+    with Site(roost, port) as site:
+        yield site
+
+
+@contextlib.contextmanager
+def stopped(site):
+    site.node.kill(signal.SIGTERM)
+    yield data(site.node)
+    site.node.start()
+    site.wait_until_ready()
+
+
+def back_up_around_a_loss(site, kind):
+    site.begin(1)
+    nodes.register(site.node, "alice")
+    nightly(site)
+    admin_request(site.node, f"/admin/v1/losses/{kind}", {})
+    nightly(site)
+    assert numbers(site) == [1, 2]
+
+
+@pytest.mark.parametrize("number", [1, 2])
+def test_a_restore_keeps_a_loss_that_names_nothing(site, number):
+    back_up_around_a_loss(site, "unchecked-backup")
+    assert "until you accept it" in str(site.restore("--number", number).get("warnings"))
+    site.wait_until_ready()
+    assert causes(site) == ["uncheckedBackup"]
+    expect_hold_until_accepted(site, "uncheckedBackup")
+
+
+def test_a_deleted_record_accepts_no_loss(site):
+    back_up_around_a_loss(site, "older-copy")
+    with stopped(site) as folder:
+        shutil.rmtree(folder / "damaged")
+        for file in folder.glob("losses*"):
+            file.unlink()
+    expect_hold_until_accepted(site, "uncheckedBackup")
+
+
+@pytest.mark.parametrize("is_older_copy", [False, True])
+def test_a_file_that_vanishes_with_its_records_is_a_loss(site, is_older_copy):
+    site.begin(1)
+    token = nodes.register(site.node, "alice")
+    deleted = upload(site.node, token, nodes.random_file(site.folder, 1000))
+    nightly(site)
+    assert request("DELETE", f"{site.node.url}/v1/media/{deleted}", token=token).status == 204
+    with stopped(site) as folder:
+        for name in FOLDERS:
+            copy(folder / name, site.folder / name)
+    lost = upload(site.node, token, nodes.random_file(site.folder, 2000))
+    nightly(site)
+    assert causes(site) == [] and numbers(site) == [2]
+    with stopped(site) as folder:
+        for name in FOLDERS:
+            shutil.rmtree(folder / name)
+            if is_older_copy:
+                copy(site.folder / name, folder / name)
+    if is_older_copy:
+        site.ask("backup", *site.target, "--pace", 100, "--without-media")
+    assert "has lost files that backup 2 has" in nightly(site).stderr
+    assert 2 in numbers(site)
+    assert [each["lost"]["files"] for each in json.loads(site.ask("losses", "--json").stdout)["losses"]] == [[lost]]
+    if is_older_copy:
+        expect_hold_until_accepted(site, "damagedFile")
+    else:
+        assert site.restore("--number", 2)["files"] == 1
+        assert causes(site) == []
+
+
+def test_a_node_without_a_cluster_cannot_tell_its_losses(site):
+    site.start(1)
+    assert "belongs to no cluster" in site.ask("losses", code=1).stderr
