@@ -56,6 +56,7 @@ package struct Administration {
             DrainResources(drain: drain, control: control),
             restoration,
             RestoredLosses(exchange: losses), OlderCopyResource(exchange: losses),
+            VanishedFilesResource(exchange: losses),
             regions,
             regions.desk,
             signUps,
