@@ -83,7 +83,6 @@ extension EncryptedSession {
     }
 
     /// Stops writing to a group whose list may have removed people again. Returns those who were not known as such.
-    @discardableResult
     private mutating func doubt(_ users: [UserName], in group: Address) -> [UserName] {
         guard var list = keys.members(of: group), keys[group]?.followsAgreedList == true else { return [] }
         let new: [UserName] = list.doubt(users.filter { $0 != user })
@@ -94,7 +93,7 @@ extension EncryptedSession {
 
     private mutating func warn(_ group: Address, ofRemovalsAfter saved: UInt32) {
         guard let users = keys.members(of: group)?.departed(after: saved), !users.isEmpty else { return }
-        doubt(users, in: group)
+        _ = doubt(users, in: group)
         _ = appendControl(ReturnWarning(users).body, to: group, slots: [], renews: false)
     }
 
