@@ -7,9 +7,9 @@ import signal
 
 import pytest
 
-from harness import nodes
+from harness import build, nodes
 from harness.http_client import request
-from harness.operating import admin_request
+from harness.operating import admin_request, finish
 from operators.damage.servers import copy, data
 from operators.restoring.case import upload
 
@@ -88,6 +88,13 @@ def test_a_file_that_vanishes_with_its_records_is_a_loss(site, is_older_copy):
     else:
         assert site.restore("--number", 2)["files"] == 1
         assert causes(site) == []
+
+
+def test_the_notes_of_the_sample_say_that_only_a_file_was_lost(site):
+    site.target = [build.ROOT / "Tests/released/noted-loss-1"]
+    assert "during an open loss" in finish(site.roost, "backup", "list", *site.target).stdout
+    site.restore("--number", 1)
+    assert site.users() == {"alice": "active"} and causes(site) == []
 
 
 def test_a_node_without_a_cluster_cannot_tell_its_losses(site):
