@@ -3,6 +3,7 @@ import RoostCore
 
 actor MemoryTarget: BackupTarget {
     nonisolated let description = "memory"
+    let followsKilledRun = false
     private(set) var files: [String: [UInt8]]
     /// The writes that succeed before the disk is full.
     private var writesLeft: Int

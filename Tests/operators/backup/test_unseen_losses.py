@@ -90,6 +90,36 @@ def test_a_file_that_vanishes_with_its_records_is_a_loss(site, is_older_copy):
         assert causes(site) == []
 
 
+def test_vanished_files_are_noticed_without_the_pack_of_their_records(site):
+    site.begin(1)
+    upload(site.node, nodes.register(site.node, "alice"), nodes.random_file(site.folder, 50_000))
+    nightly(site)
+    with stopped(site) as folder:
+        for name in FOLDERS:
+            shutil.rmtree(folder / name)
+    min(site.backups.glob("*.pack"), key=lambda pack: pack.stat().st_size).unlink()
+    expect_hold_until_accepted(site, "uncheckedBackup")
+
+
+@pytest.mark.parametrize("number", [2, 3])
+def test_the_packs_of_a_missing_index_stay_during_a_loss(site, number):
+    site.begin(1)
+    for name in "alice", "bobby", "carol":
+        nodes.register(site.node, name)
+        site.ask("backup", *site.target, "--pace", 100, "--full")
+    indexes = {file: file.read_bytes() for file in site.backups.glob(f"backup-00000{number}.*")}
+    for file in indexes:
+        file.unlink()
+    site.ask("losses", "declare", "--yes")
+    assert "No older backup is deleted" in site.ask("backup", "prune", *site.target, code=1).stderr
+    nightly(site)
+    assert numbers(site)[-1] == 4
+    for file, content in indexes.items():
+        file.write_bytes(content)
+    site.restore("--number", number)
+    assert len(site.users()) == number
+
+
 def test_the_notes_of_the_sample_say_that_only_a_file_was_lost(site):
     site.target = [build.ROOT / "Tests/released/noted-loss-1"]
     assert "during an open loss" in finish(site.roost, "backup", "list", *site.target).stdout

@@ -63,11 +63,9 @@ public struct BackupRun: Sendable {
     }
 
     private func runLocked(_ facts: ClusterFacts, now: WallTime) async throws -> Outcome {
-        let archive = try await BackupArchive(target, keys: keys)
+        let archive: BackupArchive = try await settledArchive()
         var catalog = try await BackupCatalog(archive)
         try checkPlace(of: facts, in: catalog)
-        // A run that was killed has left packs, whose space this one may need.
-        try await target.delete(catalog.unused(archive.lengths.keys, by: Set(archive.numbers)))
         let retention: Retention = catalog.retention.changed(by: change)
         let number: Int = (archive.numbers.first ?? 0) + 1
         // Before the accounts are read, because later changes can hide a setback. A new one can rewind the cluster.
@@ -98,6 +96,19 @@ public struct BackupRun: Sendable {
         return Outcome(
             index: index, isDamaged: index.packs.contains { catalog.damaged.contains($0.name) },
             recheckedBytes: recheckedBytes, pruned: pruned)
+    }
+
+    /// Deletes the packs of a killed run, whose space this one may need. Other packs without an index become a damaged
+    /// backup: that keeps its number, and stays during a loss.
+    private func settledArchive() async throws -> BackupArchive {
+        let archive = try await BackupArchive(target, keys: keys)
+        guard let number = archive.unindexed.map(\.number).max() else { return archive }
+        if await target.followsKilledRun {
+            try await target.delete(archive.unindexed)
+        } else {
+            try await target.write("\(FileName(number: number))", Array("This index was missing.\n".utf8))
+        }
+        return try await BackupArchive(target, keys: keys)
     }
 
     /// Throws if this run does not belong into the target.
@@ -141,7 +152,7 @@ public struct BackupRun: Sendable {
         } catch {
             await observer.tidy {
                 let left: BackupArchive = try await BackupArchive(target, keys: keys)
-                try await target.delete(catalog.unused(left.lengths.keys, by: Set(archive.numbers)))
+                try await target.delete(left.lengths.keys.filter { $0.number == new.number })
             }
             throw error
         }

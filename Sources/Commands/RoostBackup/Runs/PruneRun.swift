@@ -16,6 +16,8 @@ public struct PruneRun: Sendable {
         case setback
         /// The cluster may be behind the target, and no backup has noted that yet.
         case unproven
+        /// The index of the newest backup is missing, so nobody knows which packs it needs.
+        case unindexed
         /// The backup that would stay cannot be read, for this reason.
         case unread(String)
 
@@ -27,6 +29,7 @@ public struct PruneRun: Sendable {
                 "the cluster cannot say whether it has lost data: \(reason)"
             case .clockJump: "the clock seems to have jumped between the last two backups: check it"
             case .setback: "the cluster has lost changes that they may have"
+            case .unindexed: "the newest packs have no index: put it back, or make a backup"
             case .unproven: "the cluster may lack data that they have: make a backup, then see roost losses"
             case .unread(let reason): "the backup that would stay cannot be read: \(reason)"
             }
@@ -122,12 +125,18 @@ public struct PruneRun: Sendable {
         let all: [Int] = catalog.backups.map(\.number)
         var outcome = Outcome(retention: retention, staying: choice(retention, catalog))
         let saved: ChangeArchive? = if let changes { try await ChangeArchive(changes, keys: archive.keys) } else { nil }
-        if outcome.staying.count < all.count { outcome.hold = await hold(catalog, in: archive, saved) }
+        let unindexed = Set<FileName>(archive.unindexed)
+        let earlier: [FileName] = archive.lengths.keys.filter { !unindexed.contains($0) }
+        // Such packs may be of a backup whose index is missing.
+        let hasStrays: Bool = catalog.unused(earlier, by: Set(all)).contains { $0.role == .original }
+        if hasStrays || outcome.staying.count < all.count { outcome.hold = await hold(catalog, in: archive, saved) }
+        let mayDropUnindexed: Bool = await target.followsKilledRun || cluster == nil || isDryRun && archive.hasLock
+        if !unindexed.isEmpty, !mayDropUnindexed { outcome.hold = .unindexed }
         // The way out of a target that is full and refuses downloads.
         let isBlind: Bool = cluster == nil && only != nil
         var reading = PackReading(archive, observer: observer, pacePercent: 100)
         var damaged: Set<FileName> = []
-        while outcome.hold == nil, outcome.staying.count < all.count, !isBlind {
+        while outcome.hold == nil, hasStrays || outcome.staying.count < all.count, !isBlind {
             do {
                 let kept: Set<Int> = Set(outcome.staying.keys)
                 for anchor in try anchors(in: catalog, staying: outcome.staying, readsNewest: readsNewest) {
@@ -145,7 +154,8 @@ public struct PruneRun: Sendable {
         }
         if outcome.hold != nil { outcome.staying.merge(all.map { ($0, .held) }) { reason, _ in reason } }
         outcome.deleted = all.filter { outcome.staying[$0] == nil }.reversed()
-        let unused: [FileName] = catalog.unused(archive.lengths.keys, by: Set(outcome.staying.keys))
+        var unused: [FileName] = outcome.hold == nil ? catalog.unused(earlier, by: Set(outcome.staying.keys)) : []
+        if mayDropUnindexed { unused += unindexed }
         outcome.freedBytes = unused.reduce(0) { $0 + (archive.lengths[$1] ?? 0) }
         await observer.tidy { outcome.freedBytes += try await pruneChanges(saved, archive, catalog, after: outcome) }
         guard !isDryRun else { return outcome }

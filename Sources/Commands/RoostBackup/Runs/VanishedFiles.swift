@@ -35,13 +35,16 @@ struct VanishedFiles {
             do {
                 return try await archive.table(of: pack, key: last.key)
             } catch is UnusableFile {
-                // No restore could bring those files back.
                 return []
             }
         }
         for (entries, packs) in [(known, base), (rest, others)] {
-            for (entry, pack) in entries.values where entry.key.kind == .file && listed[entry.key.name] == nil {
-                unlisted.append((entry, packs[pack]))
+            for (entry, pack) in entries.values where entry.key.kind != .account && listed[entry.key.name] == nil {
+                // A restore can rebuild a lost record from the pieces, so the first one stands in for it.
+                let record = PackEntry.Key(kind: .file, name: entry.key.name)
+                if entry.key == record || entry.key.piece == 0 && known[record] == nil && rest[record] == nil {
+                    unlisted.append((entry, packs[pack]))
+                }
             }
         }
         if unlisted.count > 2 * Self.filesMax { unlisted = newest }
@@ -53,16 +56,28 @@ struct VanishedFiles {
     func record(for run: BackupRun) async throws {
         guard let files = run.files, let cluster = run.search?.cluster else { return }
         var vanished: [BackupFile] = []
+        var isDoubtful: Bool = false
         // A list can miss a file that moves between two nodes.
         for (entry, pack) in newest where try await files.file(entry.key.name) == nil {
             try await run.target.renewLock()
+            guard entry.key.kind == .file else {
+                isDoubtful = true
+                continue
+            }
             do {
                 let record: [UInt8] = try await archive.content(of: entry, in: pack, key: last.key)
                 vanished.append(BackupFile(name: entry.key.name, record: record, length: entry.fileBytes))
+            } catch is UnusableFile {
+                isDoubtful = true
             } catch {
                 run.observer.warn("The run cannot tell whether the file \(entry.key.name) has expired: \(error)")
-                guard error is UnusableFile else { break }
+                break
             }
+        }
+        if isDoubtful {
+            try await cluster.recordOlderCopy(isCertain: false)
+            run.observer.remark(
+                "Backup \(last.number) is damaged, and has files that the cluster lacks: see roost losses.")
         }
         guard try await cluster.recordVanished(vanished, savedAt: last.time) > 0 else { return }
         run.observer.remark("The cluster has lost files that backup \(last.number) has: see roost losses.")

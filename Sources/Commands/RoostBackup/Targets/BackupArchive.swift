@@ -28,6 +28,9 @@ public struct BackupArchive: Sendable {
         }
     }
 
+    /// The files after the newest backup: those of a run that was killed, or of a backup whose index is missing.
+    var unindexed: [FileName] { lengths.keys.filter { $0.number > numbers.first ?? 0 } }
+
     /// The backup of this number, or else the newest. A newest one that is unusable is never passed over silently.
     public func chosen(_ number: Int?) async throws -> BackupIndex {
         let index: BackupIndex = try await index(chosenNumber(number))

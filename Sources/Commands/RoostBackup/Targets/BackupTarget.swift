@@ -1,5 +1,8 @@
 /// The place of a cluster's backups: files without folders. The description is its path or URL.
 public protocol BackupTarget: Sendable, CustomStringConvertible {
+    /// Whether the lock was left by a run that did not end.
+    var followsKilledRun: Bool { get async }
+
     /// The lengths of the files, by name.
     func list() async throws -> [String: Int]
     /// The length of a file; `nil` if it is missing.

@@ -20,6 +20,8 @@ public actor BucketTarget: BackupTarget {
     private let part: TargetPart
     private let holder: LockHolder
     private var renewedAt: Date?
+    /// Whether the lock was left by a run that did not end.
+    public private(set) var followsKilledRun: Bool = false
     /// Until then a failure is a wrong option rather than an outage.
     private var hasAnswered = false
 
@@ -90,6 +92,7 @@ public actor BucketTarget: BackupTarget {
             }
             try await remove(name)
         }
+        if renewedAt == nil { followsKilledRun = !locks.isEmpty }
         renewedAt = now
     }
 

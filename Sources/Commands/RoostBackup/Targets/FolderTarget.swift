@@ -8,6 +8,8 @@ public actor FolderTarget: BackupTarget {
     private let files = SystemFiles()
     private let part: TargetPart
     private var held: OpenFile?
+    /// Whether the lock was left by a run that did not end.
+    public private(set) var followsKilledRun: Bool = false
     private var nodeDirectory: String?
 
     /// Names a folder. The first backup creates it.
@@ -95,6 +97,7 @@ public actor FolderTarget: BackupTarget {
         guard held == nil else { return }
         try explained { try files.makeDirectory(description) }
         let name: String = path(part.lockPrefix)
+        let existed: Bool = files.exists(name)
         let descriptor: Int32 = open(name, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o600)
         guard descriptor >= 0 else { throw failure(description, errno) }
         let code: Int32 = flock(descriptor, LOCK_EX | LOCK_NB) == 0 ? 0 : errno
@@ -105,6 +108,7 @@ public actor FolderTarget: BackupTarget {
             throw code == 0 || code == EWOULDBLOCK ? BackupError.busy(lock: name) : failure(name, code)
         }
         held = OpenFile(descriptor: descriptor, path: name)
+        followsKilledRun = existed
     }
 
     /// Lets others write again.
