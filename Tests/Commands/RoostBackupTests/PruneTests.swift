@@ -152,6 +152,20 @@ import Testing
         #expect(try await MemoryCluster().fill(from: full, isPartial: writes < 4) == cluster.contents)
     }
 
+    @Test func `the packs of a missing index stay until another backup is found whole`() async throws {
+        for _ in 1...2 { try await cluster.save(to: target, isFull: true) }
+        for (name, bytes) in await target.files {
+            if name.hasPrefix("backup-000001.") { await target.put(name, nil) }
+            if name.hasPrefix("backup-000002"), name.hasSuffix(".pack") {
+                await target.put(name, [~bytes[0]] + bytes.dropFirst())
+            }
+        }
+        #expect(try await cluster.prune(target).hold != nil)
+        #expect(await target.files.keys.contains { $0.hasPrefix("backup-000001") })
+        try await cluster.save(to: target)
+        #expect(await !target.files.keys.contains { $0.hasPrefix("backup-000001") })
+    }
+
     @Test func `the spares that an earlier release leaves are no backups, and go`() async throws {
         for _ in 1...2 { try await cluster.save(to: target, isFull: true) }
         for name in await target.files.keys where name.hasPrefix("backup-000001") && !name.hasSuffix(".spare") {

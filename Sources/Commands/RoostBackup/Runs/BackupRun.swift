@@ -63,9 +63,14 @@ public struct BackupRun: Sendable {
     }
 
     private func runLocked(_ facts: ClusterFacts, now: WallTime) async throws -> Outcome {
-        let archive: BackupArchive = try await settledArchive()
+        var archive = try await BackupArchive(target, keys: keys)
         var catalog = try await BackupCatalog(archive)
         try checkPlace(of: facts, in: catalog)
+        if let last = archive.unindexed.map(\.number).max() {
+            try await settle(last, in: archive)
+            archive = try await BackupArchive(target, keys: keys)
+            catalog = try await BackupCatalog(archive)
+        }
         let retention: Retention = catalog.retention.changed(by: change)
         let number: Int = (archive.numbers.first ?? 0) + 1
         // Before the accounts are read, because later changes can hide a setback. A new one can rewind the cluster.
@@ -100,15 +105,13 @@ public struct BackupRun: Sendable {
 
     /// Deletes the packs of a killed run, whose space this one may need. Other packs without an index become a damaged
     /// backup: that keeps its number, and stays during a loss.
-    private func settledArchive() async throws -> BackupArchive {
-        let archive = try await BackupArchive(target, keys: keys)
-        guard let number = archive.unindexed.map(\.number).max() else { return archive }
-        if await target.followsKilledRun {
+    private func settle(_ number: Int, in archive: BackupArchive) async throws {
+        if await archive.hasLeftovers(asking: cluster) {
             try await target.delete(archive.unindexed)
         } else {
             try await target.write("\(FileName(number: number))", Array("This index was missing.\n".utf8))
+            observer.warn("The index of backup \(number) is missing. The new backup does not need it.")
         }
-        return try await BackupArchive(target, keys: keys)
     }
 
     /// Throws if this run does not belong into the target.

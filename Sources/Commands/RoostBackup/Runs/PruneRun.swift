@@ -111,7 +111,9 @@ public struct PruneRun: Sendable {
         guard !archive.numbers.isEmpty else { throw BackupError.noBackup(target: "\(target)", number: nil) }
         if let only {
             guard archive.numbers.contains(only) else { throw BackupError.noBackup(target: "\(target)", number: only) }
-            guard only != archive.numbers.first else { throw BackupError.newestStays(number: only) }
+            // A lost index keeps all earlier packs, so it could keep a target full.
+            let isLost: Bool = cluster == nil && catalog.unusable.contains { $0.number == only && $0.file.isLost }
+            guard only != archive.numbers.first || isLost else { throw BackupError.newestStays(number: only) }
         }
         if let (number, file) = catalog.unusable.first(where: { !$0.file.isLost }), number > catalog.newest?.number ?? 0
         {
@@ -126,12 +128,12 @@ public struct PruneRun: Sendable {
         var outcome = Outcome(retention: retention, staying: choice(retention, catalog))
         let saved: ChangeArchive? = if let changes { try await ChangeArchive(changes, keys: archive.keys) } else { nil }
         let unindexed = Set<FileName>(archive.unindexed)
-        let earlier: [FileName] = archive.lengths.keys.filter { !unindexed.contains($0) }
-        // Such packs may be of a backup whose index is missing.
-        let hasStrays: Bool = catalog.unused(earlier, by: Set(all)).contains { $0.role == .original }
+        // Such files may be of a backup whose index is missing.
+        let strays = Set<FileName>(catalog.unused(archive.lengths.keys, by: Set(all)))
+        let hasStrays: Bool = only == nil && strays.subtracting(unindexed).contains { $0.role == .original }
+        let hasLeftovers: Bool = if let cluster { await archive.hasLeftovers(asking: cluster) } else { only == nil }
         if hasStrays || outcome.staying.count < all.count { outcome.hold = await hold(catalog, in: archive, saved) }
-        let mayDropUnindexed: Bool = await target.followsKilledRun || cluster == nil || isDryRun && archive.hasLock
-        if !unindexed.isEmpty, !mayDropUnindexed { outcome.hold = .unindexed }
+        if cluster != nil, !unindexed.isEmpty, !hasLeftovers { outcome.hold = .unindexed }
         // The way out of a target that is full and refuses downloads.
         let isBlind: Bool = cluster == nil && only != nil
         var reading = PackReading(archive, observer: observer, pacePercent: 100)
@@ -139,8 +141,9 @@ public struct PruneRun: Sendable {
         while outcome.hold == nil, hasStrays || outcome.staying.count < all.count, !isBlind {
             do {
                 let kept: Set<Int> = Set(outcome.staying.keys)
+                if hasStrays, catalog.backups.allSatisfy(\.isDamaged) { throw allDamaged("all that would stay") }
                 for anchor in try anchors(in: catalog, staying: outcome.staying, readsNewest: readsNewest) {
-                    let shared: Set<FileName> = catalog.packs(of: anchor, sharedWithAllBut: kept)
+                    let shared: Set<FileName> = hasStrays ? [] : catalog.packs(of: anchor, sharedWithAllBut: kept)
                     try await reading.read(archive.index(anchor).packs.filter { !shared.contains($0.name) })
                 }
             } catch {
@@ -154,8 +157,9 @@ public struct PruneRun: Sendable {
         }
         if outcome.hold != nil { outcome.staying.merge(all.map { ($0, .held) }) { reason, _ in reason } }
         outcome.deleted = all.filter { outcome.staying[$0] == nil }.reversed()
-        var unused: [FileName] = outcome.hold == nil ? catalog.unused(earlier, by: Set(outcome.staying.keys)) : []
-        if mayDropUnindexed { unused += unindexed }
+        let unused: [FileName] = catalog.unused(archive.lengths.keys, by: Set(outcome.staying.keys)).filter {
+            unindexed.contains($0) ? hasLeftovers : !strays.contains($0) || only == nil && outcome.hold == nil
+        }
         outcome.freedBytes = unused.reduce(0) { $0 + (archive.lengths[$1] ?? 0) }
         await observer.tidy { outcome.freedBytes += try await pruneChanges(saved, archive, catalog, after: outcome) }
         guard !isDryRun else { return outcome }

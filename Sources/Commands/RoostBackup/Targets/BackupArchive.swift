@@ -31,6 +31,13 @@ public struct BackupArchive: Sendable {
     /// The files after the newest backup: those of a run that was killed, or of a backup whose index is missing.
     var unindexed: [FileName] { lengths.keys.filter { $0.number > numbers.first ?? 0 } }
 
+    /// Whether those files may go as a killed run's. Its lock is only a hint, which is not enough during a loss.
+    func hasLeftovers(asking cluster: any BackupCluster) async -> Bool {
+        guard !unindexed.isEmpty, await target.followsKilledRun else { return false }
+        if case .open = await cluster.losses() { return false }
+        return true
+    }
+
     /// The backup of this number, or else the newest. A newest one that is unusable is never passed over silently.
     public func chosen(_ number: Int?) async throws -> BackupIndex {
         let index: BackupIndex = try await index(chosenNumber(number))

@@ -8,14 +8,15 @@ extension BackupCommand {
             discussion: """
                 It first reads the newest whole backups that stay. It exits with 2 if it finds damage, or if a backup \
                 stays that is known to be damaged. It deletes nothing and exits with 1 while the cluster has an open \
-                loss or cannot say whether it has one, while it may be behind the target, and after a jump of the clock.
+                loss or cannot say whether it has one, while it may be behind the target, while the newest packs have \
+                no index, and after a jump of the clock.
                 """)
 
         @OptionGroup var options: TargetOptions
         @OptionGroup var keeping: KeepOptions
         @Option(help: "Delete only this backup, even if it is the last whole one.")
         var number: Int?
-        @Flag(help: "Do not ask the cluster for losses, and ignore a jump of the clock.")
+        @Flag(help: "Do not ask the cluster for losses, ignore a jump of the clock, and delete packs without an index.")
         var force: Bool = false
         @Flag(help: "Show what would be deleted.")
         var dryRun: Bool = false
