@@ -27,10 +27,12 @@ def test_a_written_story_keeps_the_promises(roost, path):
 def test_fresh_stories_keep_the_promises_and_all_pairs_meet(roost):
     first = int(os.environ.get("STORIES_SEED") or random.randrange(10**6))
     search, reports = Search(roost), []
-    for seed in range(first, first + 2 * FRESH):
-        reports.append(search.play(f"seed-{seed}", search.invent(seed)))
-        if len(reports) >= FRESH and (any(reports) or not search.pairs.unmet()):
-            break
+
+    def is_needed(seed):
+        return seed < first + FRESH or (search.pairs.unmet() and not any(reports))
+
+    for _, _, failure in search.play_fresh(filter(is_needed, range(first, first + 2 * FRESH))):
+        reports.append(failure)
     print(f"STORIES_SEED={first}: {reports.count('')} of {len(reports)} stories have passed.\n{search.pairs}")
     if any(reports):
         pytest.fail("\n".join(filter(None, reports)), pytrace=False)
