@@ -17,6 +17,7 @@ public enum ResourceRouter {
         let avatars = AvatarKeeping(media: media, access: access)
         var features: [any ClientFeature] = [
             SignUpResources(admission: admission),
+            KnownClusterResources(registers: access.registers),
             InvitationResources(admission: admission, isForOperators: false),
             PasswordResets(accounts: accounts),
             accounts,

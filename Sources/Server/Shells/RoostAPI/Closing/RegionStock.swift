@@ -21,12 +21,6 @@ package struct RegionStock: Codable, Equatable, Sendable {
     /// Whether nothing is left that can move.
     package var isEmpty: Bool { self == RegionStock(damagedFiles: damagedFiles) }
 
-    package var text: String {
-        func words(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
-        return "\(words(accounts, "account")), \(words(groups, "group")), \(words(files, "file")) and "
-            + words(records, "other record")
-    }
-
     package static func + (one: RegionStock, other: RegionStock) -> RegionStock {
         RegionStock(
             accounts: one.accounts + other.accounts, groups: one.groups + other.groups, files: one.files + other.files,

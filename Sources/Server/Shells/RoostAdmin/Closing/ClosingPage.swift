@@ -1,6 +1,7 @@
 import NIOCore
 import RoostAPI
 import RoostCore
+import RoostOverview
 import RoostRing
 
 /// What some slots of a closing region had when a pass came to them.
@@ -33,4 +34,11 @@ package struct ClosingPage: Codable, Sendable {
     let next: Int?
 
     package init(found: RegionStock, next: Int?) { (self.found, self.next) = (found, next) }
+}
+
+extension RegionStock {
+    package var text: String {
+        "\(Words.count(accounts, "account")), \(Words.count(groups, "group")), \(Words.count(files, "file")) and "
+            + Words.count(records, "other record")
+    }
 }

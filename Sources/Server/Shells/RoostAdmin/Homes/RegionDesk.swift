@@ -15,6 +15,8 @@ struct RegionDesk: AdminFeature, Service {
         let regions: RegionList
         /// The VAPID keys of all regions.
         let pushKeys: [[UInt8]]
+        /// The ``KnownClusters`` of all regions.
+        let clusters: [String]?
     }
 
     struct Readiness: Codable, Sendable {
@@ -22,6 +24,7 @@ struct RegionDesk: AdminFeature, Service {
         let findsLostNames: Bool?
         /// The names that its open losses keep closed.
         let closed: LostNameSearch.Scope?
+        let clusters: [String]?
     }
 
     struct Forgetting: Codable, Sendable {
@@ -61,7 +64,8 @@ struct RegionDesk: AdminFeature, Service {
         calls.answer(Self.check) { _ in
             try await check()
             return Readiness(
-                findsLostNames: await restoration.loss.isAble, closed: try await restoration.loss.closedScope())
+                findsLostNames: await restoration.loss.isAble, closed: try await restoration.loss.closedScope(),
+                clusters: try await KnownClusters.all(in: registers))
         }
         calls.answer(Self.reach) { await failures(among: $0.entries) }
         calls.answer(Self.users) { try await restoration.accounts.page(at: $0) }
@@ -121,6 +125,7 @@ struct RegionDesk: AdminFeature, Service {
         try await change(to: adoption.regions.entries)
         let record: EpochRecord = try await restoration.adopted()
         try await control.pushKeys.accept(adoption.pushKeys)
+        try await KnownClusters.add(record.regions.map { "\($0.origin)" } + (adoption.clusters ?? []), to: registers)
         let note: RegionNote? = record.otherRegions.isEmpty ? nil : record.region.map { RegionNote(name: $0.name) }
         try await registers.update(RegionNote.self) { $0 = note }
         if record.restoration?.isUnderWay == true { _ = try await restoration.finish(alone: false) }

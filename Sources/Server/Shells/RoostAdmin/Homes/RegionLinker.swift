@@ -297,13 +297,16 @@ struct RegionLinker: Sendable {
         try await holders?.remove(namesakes, from: link.new)
         for conflict in conflicts { try await calls.ask(link.new, RegionDesk.drop, conflict) }
         try await holders?.settle(link.new, among: link.list.active)
-        var keys: [[UInt8]] = []
-        for region in link.list.active { keys += try await calls.ask(region, RegionDesk.pushKeys, ()) }
-        try await spread(link.list, pushKeys: keys)
+        var (keys, clusters): ([[UInt8]], [String]) = ([], [])
+        for region in link.list.active {
+            keys += try await calls.ask(region, RegionDesk.pushKeys, ())
+            clusters += try await calls.ask(region, RegionDesk.check, ()).clusters ?? []
+        }
+        try await spread(link.list, pushKeys: keys, clusters: clusters)
     }
 
-    private func spread(_ list: [Region], pushKeys: [[UInt8]]) async throws {
-        let adoption = RegionDesk.Adoption(regions: RegionList(list), pushKeys: pushKeys)
+    private func spread(_ list: [Region], pushKeys: [[UInt8]], clusters: [String] = []) async throws {
+        let adoption = RegionDesk.Adoption(regions: RegionList(list), pushKeys: pushKeys, clusters: clusters)
         do {
             for region in RegionPlan.order(of: list) { try await calls.ask(region, RegionDesk.adopt, adoption) }
         } catch let refusal as Denial where refusal.isTemporary {
