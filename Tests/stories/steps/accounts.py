@@ -33,16 +33,12 @@ class SignUp(Step):
         body = {"name": self.name, "password": password(world.model.now)}
         if region.open("invitation"):
             body["invitation"] = world.result(region, "invitation")["code"]
-        is_lost = world.model.state(self.name) == "lost"
-        if is_lost:
+        if world.model.state(self.name) == "lost":
             self.free_lost_name(world)
         if region.is_open or "invitation" in body:
             world.route(site, "POST /v1/users", body).ok()
         else:
             admin_request(site.node, "/admin/v1/users", body)
-        if is_lost and len(world.model.regions) > 1:
-            # The model does not know in which region a lost name begins again.
-            site.operate("user", "move", self.name, "--region", self.region)
         self.start_device(world)
 
     def free_lost_name(self, world):
@@ -55,6 +51,9 @@ class SignUp(Step):
         assert result.returncode == 0 or "nothing to release" in result.stderr, result.stderr
 
     def start_device(self, world):
+        if world.model.state(self.name) == "lost" and len(world.model.regions) > 1:
+            # The model does not know in which region a lost name begins again.
+            world.sites[self.region].operate("user", "move", self.name, "--region", self.region)
         device = world.new_device(self.name)
         device.start(self.home(world.model), "--password", password(world.model.now))
         device.ask("/devices", answer="(?<!not linked), this device")
