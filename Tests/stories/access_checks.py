@@ -152,7 +152,8 @@ def answers_of_regions(world):
         said = site.operate("user", "list")
         for account in [model.holder(user) for user in NAMES if model.exists(user)]:
             is_named = re.search(rf"\b{account.name}\b", said) or (account.home != name and "covers only" in said)
-            world.expect(is_named, "a list is whole, or says which region it covers", f"{name} lacks {account.name}")
+            detail = f"{name} lacks {account.name}:\n{said}"
+            world.expect(is_named, "a list is whole, or says which region it covers", detail)
         mode = world.route(site, "GET /v1/sign-up").ok().json()["mode"]
         world.expect((mode == "open") == region.is_open, "the mode of sign-up stays", f"{name} has {mode}")
         for other in model.regions.values():

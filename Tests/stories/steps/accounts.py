@@ -51,9 +51,10 @@ class SignUp(Step):
         assert result.returncode == 0 or "nothing to release" in result.stderr, result.stderr
 
     def start_device(self, world):
-        if world.model.state(self.name) == "lost" and len(world.model.regions) > 1:
-            # The model does not know in which region a lost name begins again.
-            world.sites[self.region].operate("user", "move", self.name, "--region", self.region)
+        model = world.model
+        if model.holder(self.name) and model.has_gone_back and len(model.regions) > 1:
+            # After a loss, nothing is promised of the region in which a name begins again.
+            world.sites[self.region].operate("user", "move", self.name, "--region", self.home(model))
         device = world.new_device(self.name)
         device.start(self.home(world.model), "--password", password(world.model.now))
         device.ask("/devices", answer="(?<!not linked), this device")
