@@ -69,6 +69,21 @@ import Testing
         #expect(try await cluster.prune(target, only: 1).deleted == [1])
     }
 
+    @Test func `the last copy of an unreadable account stays, although its backup lacks another`() async throws {
+        try await cluster.save(to: target, keep: 1)
+        await cluster.change(9, to: 1)
+        await cluster.damage(["3"])
+        try await cluster.save(to: target, isFull: true)
+        await cluster.damage(["3", "9"])
+        for _ in 1...2 { try await cluster.save(to: target, isFull: true) }
+        #expect(try await target.numbers == [4, 2, 1])
+    }
+
+    @Test func `a backup whose run could not ask for losses does not count as whole`() async throws {
+        await cluster.answer(.unasked("the node is away"))
+        #expect(try await cluster.save(to: target).notes?.lacksData == true)
+    }
+
     @Test func `pruning reads the backup that stays, and keeps a whole one`() async throws {
         for _ in 1...3 { try await cluster.save(to: target, isFull: true) }
         let (name, bytes) = try #require(await target.files.first { $0.key.contains(/000003-.*pack/) })
@@ -160,7 +175,7 @@ import Testing
                 await target.put(name, [~bytes[0]] + bytes.dropFirst())
             }
         }
-        #expect(try await cluster.prune(target).hold != nil)
+        #expect(try await cluster.prune(target).keepsStrays)
         #expect(await target.files.keys.contains { $0.hasPrefix("backup-000001") })
         try await cluster.save(to: target)
         #expect(await !target.files.keys.contains { $0.hasPrefix("backup-000001") })

@@ -146,7 +146,7 @@ class Backups(unittest.TestCase):
             if change:
                 file.write_bytes(change(content))
             self.refused(f"{file} is {text}", *restore, *key, at=node)
-            self.refused(f"{file} is {text}", "backup", "verify", self.target, *key)
+            self.refused(f"{file} is {text}", "backup", "verify", self.target, *key, at=node)
             file.write_bytes(content)
         for wrong in [], self.key("22" * 32):
             self.refused(f"{index} is encrypted with key", *restore, *wrong, at=node)
@@ -161,7 +161,7 @@ class Backups(unittest.TestCase):
         pack = max(self.target.iterdir(), key=os.path.getsize)
         pack.write_bytes(flipped(pack.read_bytes()))
         self.assertIn(f"{pack} is damaged", roost("backup", self.target, at=self.node).stderr)
-        found = result("backup", "verify", self.target, code=2)
+        found = result("backup", "verify", self.target, code=2, at=self.node)
         self.assertEqual([(each["number"], each["files"]) for each in found["backups"]], [(2, 1)])
         self.assertEqual([(each["number"], each["file"]) for each in found["faults"]], [(1, str(pack))])
 

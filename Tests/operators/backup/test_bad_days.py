@@ -301,7 +301,8 @@ def test_pruning_counts_once(operator):
         said = operator.run("backup", operator.target, "--pace", 100, "--keep-weekly", 0).stdout
     assert "3 backups stay, with --keep 7" in said
     prune = ["backup", "prune", operator.target, "--keep", 1]
-    assert "To be deleted: 1, 2" in operator.run(*prune, "--dry-run").stdout
+    said = operator.run(*prune, "--dry-run").stdout
+    assert "To be deleted: backups 1, 2" in said and "Not checked" in said
     operator.node.kill()
     assert "cannot say whether" in operator.run(*prune, code=1).stderr
     assert operator.numbers() == [1, 2, 3]
@@ -389,6 +390,75 @@ def test_a_bucket_that_limits_downloads_gets_its_backup(operator, tmp_path):
         assert operator.problems() == {}
         bucket.before = lambda asked: asked.command == "PUT" and 507
         assert operator.result("backup", "prune", *bucket.target, "--keep", 1)["deleted"] == [1, 2]
+
+
+def test_a_stray_pack_holds_no_pruning_in_a_bucket_that_limits_downloads(operator, tmp_path):
+    def refuse(asked):
+        return "000002-" in asked.path and "bytes=0-" in asked.headers.get("range", "") and 403
+
+    with MemoryS3(tmp_path) as bucket:
+        save = ["backup", *bucket.target, "--pace", 100, "--recheck", 0, "--keep", 1]
+        token = nodes.register(operator.node, "alice")
+        operator.result(*save)
+        operator.upload(token, 100_000)
+        operator.result(*save)
+        [index] = [key for key in bucket.objects if key.endswith(".index")]
+        old, new = (index.replace("2.index", f"{number}-{'a' * 16}.pack") for number in (1, 3))
+        bucket.before, content = refuse, bucket.objects[index]
+        bucket.objects[old] = content
+        assert operator.result(*save)["pruned"]["deleted"] == [2]
+        assert "prune --force" in operator.problems()["backupWarns"]
+        operator.run("backup", "prune", *bucket.target, code=1)
+        assert old in bucket.objects
+        operator.run("backup", "prune", *bucket.target, "--force")
+        # The backup of this one has shared the packs that the bucket refuses.
+        bucket.objects[new] = content
+        assert operator.result(*save)["warnings"] == []
+        assert not bucket.objects.keys() & {old, new}
+
+
+def test_status_shows_what_verify_finds_until_a_run_has_replaced_it(operator, tmp_path):
+    operator.upload(nodes.register(operator.node, "alice"), 100_000)
+    operator.save()
+    flip(operator.packs(1)[-1], 50_000)
+    copy = shutil.copytree(operator.target, tmp_path / "copy")
+    assert "status does not show" in operator.run("backup", "verify", copy, code=2).stderr
+    assert operator.problems() == {} and not list(copy.glob("*.damaged"))
+    operator.run("backup", "verify", operator.target, code=2)
+    assert "Found by verify" in operator.problems()["backupWarns"]
+    operator.save("--recheck", 0)
+    operator.run("backup", "verify", operator.target, "--number", 2)
+    assert operator.problems() == {}
+
+
+def test_an_older_copy_of_the_target_is_reported_by_one_run(operator):
+    for _ in range(3):
+        operator.save()
+    for file in operator.target.glob("backup-00000[23]*"):
+        file.unlink()
+    assert "has lost backup 2" in operator.run("backup", "prune", operator.target, code=2).stderr
+    operator.save()
+    assert "has lost backup 2" in operator.problems()["backupWarns"]
+    operator.save()
+    assert operator.problems() == {}
+
+
+def test_a_run_that_fails_after_its_stamp_is_no_lost_backup(operator, tmp_path):
+    with MemoryS3(tmp_path) as bucket:
+        save = ["backup", *bucket.target, "--pace", 100]
+        operator.run(*save)
+        bucket.before = lambda asked: asked.command == "PUT" and asked.path.endswith(".index") and 403
+        operator.run(*save, code=1)
+        bucket.before = lambda _: None
+        assert operator.result(*save)["warnings"] == []
+
+
+def test_a_dry_run_knows_the_packs_of_a_killed_run(operator):
+    operator.save()
+    (operator.target / "backup.lock").touch()
+    (operator.target / f"backup-000002-{'a' * 16}.pack").write_text("left")
+    for options in ["--dry-run"], []:
+        assert operator.result("backup", "prune", operator.target, *options)["freedBytes"] == 4
 
 
 def test_a_damaged_waiting_message_does_not_stall_the_backup(operator):

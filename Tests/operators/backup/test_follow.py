@@ -243,7 +243,7 @@ def test_an_unusable_file_is_named_and_ends_the_replay(site, ending, harm, users
         assert file.name in finish(site.roost, "backup", "list", site.backups, code=2).stderr
     else:
         file.write_bytes(file.read_bytes()[:-1] if harm == "cut" else first.read_bytes())
-    said = finish(site.roost, "backup", "verify", site.backups, code=2).stderr
+    said = finish(site.roost, "backup", "verify", site.backups, "--data", site.backups, code=2).stderr
     assert file.name in said and ("a new head" if ending == ".head" else "A new backup needs no") in said
     assert file.name in finish(site.roost, "restore", site.backups, code=2).stderr
     assert file.name in site.restore("--partial")["warnings"][0]

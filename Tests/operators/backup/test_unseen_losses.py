@@ -111,7 +111,8 @@ def test_the_packs_of_a_missing_index_stay_during_a_loss(site, number):
     for file in indexes:
         file.unlink()
     site.ask("losses", "declare", "--yes")
-    assert "No older backup is deleted" in site.ask("backup", "prune", *site.target, code=1).stderr
+    said = site.ask("backup", "prune", *site.target, code=2 if number == 3 else 1)
+    assert "No older backup is deleted" in said.stderr
     nightly(site)
     assert numbers(site)[-1] == 4
     for file, content in indexes.items():

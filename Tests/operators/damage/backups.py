@@ -44,7 +44,7 @@ class DamagedBackups:
         return sorted(self.source.glob(f"backup-000001*{path.suffix}"))
 
     def verify(self, *options, code=0):
-        result = self.site.run("backup", "verify", self.site.backups, *self.key, *options, code=code)
+        result = self.site.verify(*self.key, *options, code=code)
         return result.stdout + result.stderr
 
     def backup(self):

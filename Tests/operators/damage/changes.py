@@ -68,7 +68,7 @@ class DamagedChanges:
         case, site = self.case, self.site
         self.damage = harms.apply(case.target, case.harm, site.backups, self.story, self.random, self.older)
         [path] = self.damage.files
-        said = site.run("backup", "verify", site.backups, code=0 if self.is_harmless else UNUSABLE)
+        said = site.verify(code=0 if self.is_harmless else UNUSABLE)
         assert self.is_harmless or path.name in said.stderr, f"verify names no file:\n{said.stderr}"
         restored, expected = site.spare(), dict.fromkeys(LEAVERS, "disabled")
         if case.action == "backup" and path.suffix == ".head" and not self.is_harmless:

@@ -87,6 +87,11 @@ class Site:
         """Runs a command, with the data directory of a node."""
         return operating.finish(self.roost, *words, *(["--data", data(at)] if at else []), code=code)
 
+    def verify(self, *options, code=0):
+        """Names a folder without a node, so that it asks none of other tests. Release 0.7 asks nobody."""
+        no_node = ["--data", self.backups] if "--data" in self.run("backup", "verify", "--help").stdout else []
+        return self.run("backup", "verify", self.backups, *no_node, *options, code=code)
+
     def start(self, *started):
         for node in started:
             node.start()

@@ -19,8 +19,8 @@ public struct Setback: Equatable, Sendable {
         undone.accounts.filter { UserName($0) != nil }.sorted()
     }
 
-    mutating func cover(_ losses: (open: WallTime, accepted: WallTime, rewind: WallTime)) {
-        lossAt = max(lossAt, losses.open, losses.accepted, losses.rewind)
+    mutating func cover(_ losses: LossHistory) {
+        lossAt = max(lossAt, losses.openAt, losses.acceptedAt, losses.rewoundAt)
     }
 
     /// Those between the backups of one cluster. Both lists begin with the oldest.

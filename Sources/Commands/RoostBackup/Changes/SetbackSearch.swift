@@ -20,6 +20,9 @@ public struct SetbackSearch: Sendable {
         var needsRun: Bool { isNew || doubt != nil }
     }
 
+    /// The last saved changes, which the journals do not continue, and whether an account is behind them.
+    private typealias Gap = (head: ChangePiece, isProven: Bool)
+
     /// An older copy lacks the newest changes, so these are enough.
     private static let filesMax: Int = 64
 
@@ -36,7 +39,7 @@ public struct SetbackSearch: Sendable {
         var verdict: Verdict = try await verdict(before: number, in: archive, saved)
         guard verdict.isUnrecorded || verdict.doubt != nil else { return verdict }
         try await cluster.recordOlderCopy(isCertain: verdict.isUnrecorded)
-        if verdict.isNew { verdict.setback?.cover(try await cluster.lossesFoundAt()) }
+        if verdict.isNew { verdict.setback?.cover(try await cluster.lossHistory()) }
         return verdict
     }
 
@@ -47,36 +50,66 @@ public struct SetbackSearch: Sendable {
         var verdict = Verdict(setback: last?.notes?.setback)
         verdict.setback?.undone = BackupGaps()
         var undone = UndoneAccounts(among: accounts)
-        var before: Int? = try await backupAhead(in: archive, facts, &undone, &verdict)
-        if before == nil, let last { before = try await changesAhead(of: last, in: saved, facts, &undone, &verdict) }
-        let forgotten: String? = try await forgottenLoss(of: last)
+        let ahead: BackupIndex? = try await backupAhead(in: archive, saved, facts, &undone, &verdict)
+        var gap: Gap?
+        if ahead == nil, let last { gap = try await self.gap(after: last, in: saved, facts, &undone, &verdict) }
+        guard let last else { return verdict }
+        let noted: [String] = last.notes?.losses.map(\.key) ?? []
+        guard ahead != nil || gap != nil || !noted.isEmpty else { return verdict }
+        // The accounts come first: their slots answer only after their losses are recorded.
+        let losses: LossHistory = try await cluster.lossHistory()
+        let forgotten: String? =
+            losses.keys.isSuperset(of: noted)
+            ? nil : "It has forgotten a loss that was open during backup \(last.number)."
         verdict.doubt = verdict.doubt ?? forgotten
+        let covered: WallTime = verdict.setback?.lossAt ?? 0
+        var before: Int? = ahead?.number
+        if let ahead {
+            verdict.isUnrecorded = max(losses.openAt, losses.acceptedAt) <= max(ahead.time, covered)
+        } else if let (head, isProven) = gap {
+            let seen: WallTime = max(covered, head.round.lossAt)
+            let isRecorded: Bool = losses.openAt > seen || losses.acceptedAt > max(covered, head.readAt, last.time)
+            verdict.isUnrecorded = isProven && !isRecorded
+            if isRecorded || losses.rewoundAt > seen || !undone.names.isEmpty { before = max(last.number, head.base) }
+        }
         guard let before else { return verdict }
         var setback = Setback(
             before: min(before, number - 1), after: number, undone: BackupGaps(accounts: undone.names),
-            lossAt: verdict.setback?.lossAt ?? 0, position: try await saved.end())
-        setback.cover(try await cluster.lossesFoundAt())
+            lossAt: covered, position: try await saved.end())
+        setback.cover(losses)
         return Verdict(setback: setback, isNew: true, isUnrecorded: verdict.isUnrecorded, doubt: forgotten)
     }
 
-    /// The doubt if a loss has left the cluster's record without an acceptance.
-    private func forgottenLoss(of last: BackupIndex?) async throws -> String? {
-        guard let last, let noted = last.notes?.losses, !noted.isEmpty,
-            try await !cluster.recordedLosses().keys.isSuperset(of: noted.map(\.key))
+    /// The warning if the cluster knows of a backup that follows the target's newest one.
+    func lostBackup(in archive: BackupArchive, _ catalog: BackupCatalog) async -> String? {
+        // A target that has lost backups before uses their numbers again.
+        guard let last = archive.numbers.first, let time = await cluster.timeOfBackup(last + 1),
+            time > catalog.newest?.time ?? 0
         else { return nil }
-        return "It has forgotten a loss that was open during backup \(last.number)."
+        return "\(archive.target) has lost backup \(last + 1), or is an older copy. Check its disk."
+    }
+
+    private func compareWithRestore(_ former: FormerCluster, _ verdict: inout Verdict) async {
+        do {
+            guard let seen = try await cluster.timeSeen(of: former.id), seen < former.savedUntil else { return }
+            verdict.doubt = "The target has newer data of the former cluster than the restore has seen."
+        } catch {
+            verdict.failure = "\(error)"
+        }
     }
 
     /// The newest backup that has something which the cluster has lost.
     private func backupAhead(
-        in archive: BackupArchive, _ facts: ClusterFacts, _ undone: inout UndoneAccounts, _ verdict: inout Verdict
-    ) async throws -> Int? {
+        in archive: BackupArchive, _ saved: ChangeArchive, _ facts: ClusterFacts, _ undone: inout UndoneAccounts,
+        _ verdict: inout Verdict
+    ) async throws -> BackupIndex? {
         var hasReadOne: Bool = false
         for number in archive.numbers where number > verdict.setback?.before ?? 0 {
             let index: BackupIndex? = try await archive.indexIfUsable(number)
             if let index, index.facts.cluster != facts.cluster {
                 // Whoever has restored the cluster has chosen to leave the unreadable ones behind.
                 if !hasReadOne { verdict.doubt = nil }
+                await compareWithRestore(try await FormerCluster(of: index, saved), &verdict)
                 return nil
             }
             defer { hasReadOne = hasReadOne || index != nil }
@@ -96,12 +129,7 @@ public struct SetbackSearch: Sendable {
             } catch {
                 flaw = "\(error)"
             }
-            if let index, isCertain || !undone.names.isEmpty {
-                // The accounts come first: their slots answer only after their losses are recorded.
-                let (open, accepted, _): (WallTime, WallTime, WallTime) = try await cluster.lossesFoundAt()
-                verdict.isUnrecorded = max(open, accepted) <= max(index.time, verdict.setback?.lossAt ?? 0)
-                return number
-            }
+            if let index, isCertain || !undone.names.isEmpty { return index }
             if let flaw, unstampedAt < index?.time ?? .highest {
                 verdict.doubt = "It does not know backup \(number). \(flaw)"
             }
@@ -109,11 +137,11 @@ public struct SetbackSearch: Sendable {
         return nil
     }
 
-    /// The last backup before saved changes that the cluster may have lost.
-    private func changesAhead(
-        of last: BackupIndex, in saved: ChangeArchive, _ facts: ClusterFacts, _ undone: inout UndoneAccounts,
+    /// `nil` unless the cluster may have lost saved changes.
+    private func gap(
+        after last: BackupIndex, in saved: ChangeArchive, _ facts: ClusterFacts, _ undone: inout UndoneAccounts,
         _ verdict: inout Verdict
-    ) async throws -> Int? {
+    ) async throws -> Gap? {
         let known: Setback? = verdict.setback
         let files: [ChangeName] = saved.lengths.keys.filter { $0.position > known?.position ?? ChangePosition() }
             .sorted { $0.position < $1.position }.suffix(Self.filesMax).reversed()
@@ -131,13 +159,7 @@ public struct SetbackSearch: Sendable {
         }
         guard let head, head.round.cluster == facts.cluster else { return nil }
         // Pieces from before a known loss prove no new one.
-        let isProven: Bool = try await undone.compare(with: files, since: head.round.lossAt, in: saved, facts)
-        let (open, accepted, rewind): (WallTime, WallTime, WallTime) = try await cluster.lossesFoundAt()
-        let covered: WallTime = known?.lossAt ?? 0
-        let seen: WallTime = max(covered, head.round.lossAt)
-        let isRecorded: Bool = open > seen || accepted > max(covered, head.readAt, last.time)
-        verdict.isUnrecorded = isProven && !isRecorded
-        return isRecorded || rewind > seen || !undone.names.isEmpty ? max(last.number, head.base) : nil
+        return (head, try await undone.compare(with: files, since: head.round.lossAt, in: saved, facts))
     }
 
     /// A run that has left no notes may have saved a setback unseen. If none has notes, this is the oldest backup.

@@ -37,7 +37,7 @@ public enum ClusterLosses: Sendable {
     /// All members say that it has not.
     case absent
     /// It has. Lost messages are not named.
-    case open(BackupGaps)
+    case open(BackupGaps, noted: [NotedLoss] = [])
     /// It cannot say, for this reason, which its status shows too.
     case unknown(String)
     /// The question has failed, for this reason.

@@ -11,22 +11,41 @@ public enum StampState: Equatable, Sendable {
     case unknown(String)
 }
 
+/// What a cluster's record of losses says of its past. A time is 0 for never.
+public struct LossHistory: Sendable {
+    /// When it last found a loss that may have taken registers, and is open.
+    public var openAt: WallTime = 0
+    /// The same for one that is accepted.
+    public var acceptedAt: WallTime = 0
+    /// When it last rewound.
+    public var rewoundAt: WallTime = 0
+    /// The keys of all its losses.
+    public var keys: Set<String> = []
+
+    /// Creates the history of a cluster without losses.
+    public init() {}
+}
+
 /// A cluster whose changes can be followed, and compared with one target.
 public protocol FollowedCluster: Sendable {
     /// Throws if the cluster cannot be backed up now.
     func facts() async throws -> ClusterFacts
     /// What has changed since the round that gave this cursor. An empty cursor begins now.
     func changes(after cursor: [UInt8]) async throws -> ChangeRound
-    /// When it last found an open and an accepted loss that may have taken registers, and last rewound; 0 for never.
-    func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime, rewind: WallTime)
-    /// Its open losses, and the keys of all that its record has.
-    func recordedLosses() async throws -> (open: [NotedLoss], keys: Set<String>)
+    /// Asks its record of losses.
+    func lossHistory() async throws -> LossHistory
     /// Tells it of files that it no longer knows, and that the backup of that time has. Returns how many are a loss.
     func recordVanished(_ files: [BackupFile], savedAt time: WallTime) async throws -> Int
     /// Stores the stamp of a backup. Returns whether a majority has it.
     func stamp(_ number: Int, at time: WallTime) async -> Bool
     /// Looks for the stamp of a backup. The time is `nil` if its index is lost.
     func findStamp(_ number: Int, at time: WallTime?) async -> StampState
+    /// The time of the last backup of this number that a run has saved in the target; `nil` if it knows of none.
+    func timeOfBackup(_ number: Int) async -> WallTime?
+    /// Stores what a restore has seen. Without a majority or with release 0.7, it stores nothing.
+    func stamp(_ former: FormerCluster) async
+    /// The ``FormerCluster/savedUntil`` that its restore has seen; `nil` if it has no such stamp.
+    func timeSeen(of former: UniqueID) async throws -> WallTime?
     /// Makes it record a loss that it has not noticed. It rewinds only if that is certain.
     func recordOlderCopy(isCertain: Bool) async throws
 }

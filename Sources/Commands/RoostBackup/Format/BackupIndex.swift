@@ -34,6 +34,8 @@ public struct BackupIndex: Sendable {
     public var bytes: Int { length(of: packs) }
     /// The length of the files that it has added to the target.
     public var writtenBytes: Int { length(of: packs.filter { $0.number == number }) }
+    /// Whether its run was told to leave out the files. Without notes, one that has no files counts too.
+    public var isWithoutMedia: Bool { notes?.isWithoutMedia ?? (counts.files == 0) }
 
     var name: FileName { FileName(number: number) }
 

@@ -68,6 +68,16 @@ public struct BackupCheck {
     /// The packs in which it has found a fault.
     var damaged: Set<FileName> { Set(checked.filter { !$0.value.isEmpty }.keys) }
 
+    /// Tells later runs of the damaged packs that it has found.
+    public func markDamage() async {
+        let lost: [FileName] = checked.filter { $0.value.contains(where: \.isLost) }.map(\.key)
+        guard !lost.isEmpty else { return }
+        // To take the lock would remove the trace of a killed run.
+        guard !archive.hasLock else { return observer.warn(BackupArchive.unmarked) }
+        await archive.mark(damaged: Set(lost), observer: observer)
+        await observer.tidy { try await archive.target.unlock() }
+    }
+
     private mutating func faults(of pack: Pack, in index: BackupIndex) async throws -> [UnusableFile] {
         let contents: [(entry: PackEntry, bytes: [UInt8])]
         do {

@@ -66,8 +66,10 @@ public struct BackupRun: Sendable {
         var archive = try await BackupArchive(target, keys: keys)
         var catalog = try await BackupCatalog(archive)
         try checkPlace(of: facts, in: catalog)
+        let lostBackup: String? = await search?.lostBackup(in: archive, catalog)
+        if let lostBackup { observer.warn(lostBackup) }
         if let last = archive.unindexed.map(\.number).max() {
-            try await settle(last, in: archive)
+            try await settle(last, in: archive, wasSaved: lostBackup != nil)
             archive = try await BackupArchive(target, keys: keys)
             catalog = try await BackupCatalog(archive)
         }
@@ -89,13 +91,15 @@ public struct BackupRun: Sendable {
             previous: catalog.newest?.time ?? 0)
         new.notes?.setback = setback
         new.notes?.lastChange = try await saved?.end()
-        let (index, recheckedBytes): (BackupIndex, Int) = try await save(new, in: archive, &catalog)
+        let (index, recheckedBytes): (BackupIndex, Int) = try await save(new, in: archive, saved, &catalog)
         catalog.add(index)
         var pruning = PruneRun(target, asking: cluster, observer: observer)
-        (pruning.change, pruning.changes, pruning.search) = (change, changes, search)
+        (pruning.change, pruning.changes, pruning.readsNewest) = (change, changes, false)
+        // The search before the stamp has recorded all that it found.
+        pruning.search = index.notes?.isStamped == true ? nil : search
         var pruned: PruneRun.Outcome?
         await observer.tidy {
-            pruned = try await pruning.prune(BackupArchive(target, keys: keys), &catalog, readsNewest: false)
+            pruned = try await pruning.prune(BackupArchive(target, keys: keys), saved, &catalog)
         }
         await mend(catalog.halved.filter { pruned?.staying[$0] != nil }, in: archive)
         return Outcome(
@@ -105,8 +109,11 @@ public struct BackupRun: Sendable {
 
     /// Deletes the packs of a killed run, whose space this one may need. Other packs without an index become a damaged
     /// backup: that keeps its number, and stays during a loss.
-    private func settle(_ number: Int, in archive: BackupArchive) async throws {
-        if await archive.hasLeftovers(asking: cluster) {
+    private func settle(_ number: Int, in archive: BackupArchive, wasSaved: Bool) async throws {
+        var wasKilled: Bool = await target.followsKilledRun && !wasSaved
+        // The lock is only a hint, which is not enough during a loss.
+        if wasKilled, case .open = await cluster.losses() { wasKilled = false }
+        if wasKilled {
             try await target.delete(archive.unindexed)
         } else {
             try await target.write("\(FileName(number: number))", Array("This index was missing.\n".utf8))
@@ -142,12 +149,12 @@ public struct BackupRun: Sendable {
 
     /// Saves first, because a target may limit downloads. After damage it saves once more, without the damaged packs.
     private func save(
-        _ new: BackupIndex, in archive: BackupArchive, _ catalog: inout BackupCatalog
+        _ new: BackupIndex, in archive: BackupArchive, _ saved: ChangeArchive?, _ catalog: inout BackupCatalog
     ) async throws -> (index: BackupIndex, recheckedBytes: Int) {
         var base: [Pack] = self.base(for: new, after: catalog)
         let count: Int = PackUpkeep.rechecked(of: base, bytes: recheckBytes)
         for place in 0..<count { base[place].checkedAt = new.time }
-        var writer = BackupWriter(new, run: self, archive: archive)
+        var writer = BackupWriter(new, run: self, archive: archive, saved: saved)
         if files != nil { writer.vanished = try await VanishedFiles(before: new, on: base, in: archive, catalog) }
         let index: BackupIndex
         do {
@@ -166,7 +173,8 @@ public struct BackupRun: Sendable {
         guard !reading.damaged.isEmpty else { return (index, reading.bytes) }
         var again: BackupIndex = new
         again.notes?.setback = index.notes?.setback
-        return (try await saveAgain(again, on: index.packs.filter { reading.damaged[$0.name] == nil }), reading.bytes)
+        let whole: [Pack] = index.packs.filter { reading.damaged[$0.name] == nil }
+        return (try await saveAgain(again, on: whole, saved), reading.bytes)
     }
 
     private func recheck(_ packs: [Pack], in archive: BackupArchive) async -> PackReading {
@@ -181,9 +189,10 @@ public struct BackupRun: Sendable {
     }
 
     /// After a failure the first save stays. Only the target knows which of the two it has then.
-    private func saveAgain(_ new: BackupIndex, on packs: [Pack]) async throws -> BackupIndex {
+    private func saveAgain(_ new: BackupIndex, on packs: [Pack], _ saved: ChangeArchive?) async throws -> BackupIndex {
         do {
-            var writer = BackupWriter(new, run: self, archive: try await BackupArchive(target, keys: keys))
+            var writer = BackupWriter(
+                new, run: self, archive: try await BackupArchive(target, keys: keys), saved: saved)
             return try await writer.write(on: packs)
         } catch {
             observer.warn("The run could not replace the damaged data. The next one tries again. \(error)")

@@ -9,6 +9,7 @@ struct BackupWriter {
 
     private let run: BackupRun
     private let archive: BackupArchive
+    private let saved: ChangeArchive?
     private var index: BackupIndex
     private var pacer: Pacer
     /// The packs of the last backup, with the entries that this one has kept so far.
@@ -19,10 +20,11 @@ struct BackupWriter {
     private var known: SlotSweep.Entries = [:]
     private var fetchedBytes = 0
 
-    init(_ index: BackupIndex, run: BackupRun, archive: BackupArchive) {
+    init(_ index: BackupIndex, run: BackupRun, archive: BackupArchive, saved: ChangeArchive?) {
         self.index = index
         self.run = run
         self.archive = archive
+        self.saved = saved
         pacer = Pacer(percent: run.pacePercent)
         builders = [PackBuilder(key: index.key), PackBuilder(key: index.key)]
     }
@@ -47,10 +49,13 @@ struct BackupWriter {
         }
         try await stamp()
         try await vanished?.record(for: run)
-        if case .open(let lost) = await run.cluster.losses() {
-            let losses: [NotedLoss] = try await run.search?.cluster.recordedLosses().open ?? []
+        switch await run.cluster.losses() {
+        case .open(let lost, let noted):
             index.notes?.lost = lost
-            index.notes?.losses = losses
+            index.notes?.losses = noted
+        // Otherwise a restore of this backup would end a loss that nobody has accepted.
+        case .unasked: index.notes?.lost = BackupGaps()
+        case .absent, .unknown: break
         }
         let file: [UInt8] = index.encode()
         let spare: [UInt8] = IndexSpare(index: file, notes: index.notes, key: index.key).encode()
@@ -63,9 +68,8 @@ struct BackupWriter {
 
     /// Later searches end at a stamp. So it first looks for a setback that has happened during the run.
     private mutating func stamp() async throws {
-        guard let search = run.search, let changes = run.changes else { return }
+        guard let search = run.search, let saved else { return }
         if index.newSetback == nil {
-            let saved = try await ChangeArchive(changes, keys: run.keys)
             let verdict: SetbackSearch.Verdict = try await search.record(before: index.number, in: archive, saved)
             index.notes?.setback = verdict.setback
             guard verdict.failure == nil else { return }

@@ -50,6 +50,21 @@ public struct PruneRun: Sendable {
         public internal(set) var hold: Hold?
         /// Whether it has warned of damage.
         public internal(set) var hasFoundDamage: Bool = false
+        /// Whether it has warned of packs that no index names, and that stay.
+        public internal(set) var keepsStrays: Bool = false
+        /// The length of the packs that it has read and found whole.
+        public internal(set) var readBytes: Int = 0
+    }
+
+    /// What the rule asks for.
+    private struct Plan {
+        var staying: [Int: Retention.Reason]
+        /// The backups that go, or lose the changes after them.
+        var replaced: Set<Int> = []
+        /// The changes that go.
+        var changes: [ChangeName] = []
+
+        var isEmpty: Bool { replaced.isEmpty && changes.isEmpty }
     }
 
     /// Opens the indexes.
@@ -64,6 +79,8 @@ public struct PruneRun: Sendable {
     public var changes: (any BackupTarget)?
     /// Compares the cluster with the backups and those changes.
     public var search: SetbackSearch?
+    /// A nightly run prefers to read the oldest recent backup, which differs least from those that go.
+    var readsNewest: Bool = true
 
     private let target: any BackupTarget
     private let cluster: (any BackupCluster)?
@@ -94,7 +111,15 @@ public struct PruneRun: Sendable {
             }
             var catalog = try await BackupCatalog(archive)
             try check(archive, catalog)
-            var outcome: Outcome = try await prune(archive, &catalog, readsNewest: true)
+            let saved: ChangeArchive? = if let changes { try await ChangeArchive(changes, keys: keys) } else { nil }
+            let lostBackup: String? = await search?.lostBackup(in: archive, catalog)
+            // A dry run takes no lock, so it still sees that of a killed run.
+            let hadLock: Bool = await target.followsKilledRun || isDryRun && archive.hasLock
+            var outcome: Outcome = try await prune(archive, saved, &catalog, wasKilled: hadLock && lostBackup == nil)
+            if let lostBackup {
+                observer.warn(lostBackup)
+                outcome.hasFoundDamage = true
+            }
             for backup in catalog.backups where backup.isDamaged && outcome.staying[backup.number] != nil {
                 observer.warn("Backup \(backup.number) needs a file that is damaged or missing.")
                 outcome.hasFoundDamage = true
@@ -122,74 +147,113 @@ public struct PruneRun: Sendable {
     }
 
     /// The caller has the lock. It deletes only after it has read the backups that take the place of the others.
-    func prune(_ archive: BackupArchive, _ catalog: inout BackupCatalog, readsNewest: Bool) async throws -> Outcome {
+    /// `wasKilled` says whether packs after the newest backup seem to be those of a killed run.
+    func prune(
+        _ archive: BackupArchive, _ saved: ChangeArchive?, _ catalog: inout BackupCatalog, wasKilled: Bool = false
+    ) async throws -> Outcome {
         let retention: Retention = catalog.retention.changed(by: change)
+        let strays = StrayFiles(in: archive, catalog)
+        var plan: Plan = try await plan(retention, catalog, archive, saved)
+        let isDue: Bool = !plan.isEmpty || only == nil && !strays.names.isEmpty
+        var hold: Hold? = isDue || !archive.unindexed.isEmpty ? await hold(catalog, in: archive, saved) : nil
+        // A killed run's lock is only a hint, which is not enough during a loss.
+        let dropsUnindexed: Bool = cluster == nil ? only == nil : wasKilled && hold != .openLoss
+        if cluster != nil, !archive.unindexed.isEmpty, !dropsUnindexed {
+            hold = .unindexed
+        } else if !isDue {
+            hold = nil
+        }
+
+        var reading = PackReading(archive, observer: observer, pacePercent: 100)
+        while hold == nil {
+            hold = await readAnchors(of: plan, in: archive, catalog, &reading)
+            guard !catalog.damaged.isSuperset(of: reading.damaged.keys) else { break }
+            catalog.damaged.formUnion(reading.damaged.keys)
+            plan = try await self.plan(retention, catalog, archive, saved)
+        }
         let all: [Int] = catalog.backups.map(\.number)
-        var outcome = Outcome(retention: retention, staying: choice(retention, catalog))
-        let saved: ChangeArchive? = if let changes { try await ChangeArchive(changes, keys: archive.keys) } else { nil }
-        let unindexed = Set<FileName>(archive.unindexed)
-        // Such files may be of a backup whose index is missing.
-        let strays = Set<FileName>(catalog.unused(archive.lengths.keys, by: Set(all)))
-        let hasStrays: Bool = only == nil && strays.subtracting(unindexed).contains { $0.role == .original }
-        let hasLeftovers: Bool = if let cluster { await archive.hasLeftovers(asking: cluster) } else { only == nil }
-        if hasStrays || outcome.staying.count < all.count { outcome.hold = await hold(catalog, in: archive, saved) }
-        if cluster != nil, !unindexed.isEmpty, !hasLeftovers { outcome.hold = .unindexed }
+        if hold != nil { plan = Plan(staying: plan.staying.merging(all.map { ($0, .held) }) { reason, _ in reason }) }
+
+        var outcome = Outcome(retention: retention, staying: plan.staying, hold: hold)
+        outcome.deleted = all.filter { plan.staying[$0] == nil }.reversed()
+        var unused = Set<FileName>(catalog.unused(archive.lengths.keys, by: Set(plan.staying.keys)))
+        if !dropsUnindexed { unused.subtract(archive.unindexed) }
+        // They come last, because a target may limit downloads.
+        let staying: [Retention.Backup] = catalog.backups.filter { plan.staying[$0.number] != nil }
+        if hold != nil || only != nil {
+            unused.subtract(strays.names)
+        } else if let obstacle = await strays.obstacle(beside: staying, &reading, isForced: cluster == nil) {
+            observer.warn("Packs that no index names stay, because \(obstacle)")
+            unused.subtract(strays.names)
+            outcome.keepsStrays = true
+        }
+        catalog.damaged.formUnion(reading.damaged.keys)
+        (outcome.readBytes, outcome.hasFoundDamage) = (reading.bytes, !reading.damaged.isEmpty)
+        outcome.freedBytes = try await delete(unused, marking: Set(reading.damaged.keys), in: archive)
+        await observer.tidy { outcome.freedBytes += try await delete(plan.changes, in: saved) }
+        return outcome
+    }
+
+    private func plan(
+        _ retention: Retention, _ catalog: BackupCatalog, _ archive: BackupArchive, _ saved: ChangeArchive?
+    ) async throws -> Plan {
+        let all: [Int] = catalog.backups.map(\.number)
+        var plan = Plan(staying: choice(retention, catalog))
+        plan.replaced = Set(all).subtracting(plan.staying.keys)
+        // A weekly or monthly backup keeps its changes only while the newer ones lack something.
+        let anchors: [Int] = Retention.anchors(of: catalog.backups.filter { plan.staying[$0.number] != nil })
+            .map(\.number)
+        let recent: [Int] = plan.staying.filter { $0.value != .weekly && $0.value != .monthly }.map(\.key)
+        guard let saved, !saved.lengths.isEmpty, let oldest = (anchors + recent).min() else { return plan }
+        plan.changes = saved.names(upTo: try await archive.lastChange(before: oldest))
+        if plan.changes.contains(where: { $0.piece != nil }), let before = all.first(where: { $0 < oldest }) {
+            plan.replaced.insert(before)
+        }
+        return plan
+    }
+
+    /// Reads the backups that take the place of what goes.
+    private func readAnchors(
+        of plan: Plan, in archive: BackupArchive, _ catalog: BackupCatalog, _ reading: inout PackReading
+    ) async -> Hold? {
         // The way out of a target that is full and refuses downloads.
         let isBlind: Bool = cluster == nil && only != nil
-        var reading = PackReading(archive, observer: observer, pacePercent: 100)
-        var damaged: Set<FileName> = []
-        while outcome.hold == nil, hasStrays || outcome.staying.count < all.count, !isBlind {
-            do {
-                let kept: Set<Int> = Set(outcome.staying.keys)
-                if hasStrays, catalog.backups.allSatisfy(\.isDamaged) { throw allDamaged("all that would stay") }
-                for anchor in try anchors(in: catalog, staying: outcome.staying, readsNewest: readsNewest) {
-                    let shared: Set<FileName> = hasStrays ? [] : catalog.packs(of: anchor, sharedWithAllBut: kept)
-                    try await reading.read(archive.index(anchor).packs.filter { !shared.contains($0.name) })
-                }
-            } catch {
-                outcome.hold = .unread("\(error)")
-            }
-            guard reading.damaged.count > damaged.count else { break }
-            (damaged, outcome.hasFoundDamage) = (Set(reading.damaged.keys), true)
-            catalog.damaged.formUnion(damaged)
-            outcome.staying = choice(retention, catalog)
-            if only != nil, let file = reading.damaged.values.first { outcome.hold = .unread("\(file)") }
-        }
-        if outcome.hold != nil { outcome.staying.merge(all.map { ($0, .held) }) { reason, _ in reason } }
-        outcome.deleted = all.filter { outcome.staying[$0] == nil }.reversed()
-        let unused: [FileName] = catalog.unused(archive.lengths.keys, by: Set(outcome.staying.keys)).filter {
-            unindexed.contains($0) ? hasLeftovers : !strays.contains($0) || only == nil && outcome.hold == nil
-        }
-        outcome.freedBytes = unused.reduce(0) { $0 + (archive.lengths[$1] ?? 0) }
-        await observer.tidy { outcome.freedBytes += try await pruneChanges(saved, archive, catalog, after: outcome) }
-        guard !isDryRun else { return outcome }
+        guard !plan.isEmpty, !isBlind else { return nil }
         do {
-            try await target.delete(unused)
+            for anchor in try anchors(in: catalog, for: plan) {
+                let shared: Set<FileName> = catalog.packs(of: anchor, sharedWith: plan.replaced)
+                try await reading.read(archive.index(anchor).packs.filter { !shared.contains($0.name) })
+            }
+        } catch {
+            return .unread("\(error)")
+        }
+        return only == nil ? nil : reading.damaged.values.first.map { .unread("\($0)") }
+    }
+
+    /// Returns their length.
+    private func delete(
+        _ files: Set<FileName>, marking damaged: Set<FileName>, in archive: BackupArchive
+    ) async throws -> Int {
+        let bytes: Int = files.reduce(0) { $0 + (archive.lengths[$1] ?? 0) }
+        guard !isDryRun else { return bytes }
+        do {
+            try await target.delete(Array(files))
         } catch {
             await archive.mark(damaged: damaged, observer: observer)
             throw error
         }
         // Only now has a full target room for that.
-        await archive.mark(damaged: damaged.subtracting(unused), observer: observer)
-        return outcome
+        await archive.mark(damaged: damaged.subtracting(files), observer: observer)
+        return bytes
     }
 
-    /// Deletes the changes that only weekly, monthly or deleted backups need. Returns their length.
-    private func pruneChanges(
-        _ saved: ChangeArchive?, _ archive: BackupArchive, _ catalog: BackupCatalog, after outcome: Outcome
-    ) async throws -> Int {
-        guard let changes, let saved, !saved.lengths.isEmpty, let first = outcome.staying.keys.min(),
-            var oldest = outcome.staying.filter({ $0.value != .weekly && $0.value != .monthly }).keys.min()
-        else { return 0 }
-        // They may be the last copy of what the cluster has lost, also if no backup is due for deletion.
-        if outcome.hold != nil { oldest = first }
-        if oldest > first, outcome.deleted.isEmpty, await hold(catalog, in: archive, saved) != nil { oldest = first }
-        let unused: [ChangeName] = saved.names(upTo: try await archive.lastChange(before: oldest))
-        for name in unused where !isDryRun {
-            try await changes.delete("\(name)")
+    /// Returns their length.
+    private func delete(_ names: [ChangeName], in saved: ChangeArchive?) async throws -> Int {
+        for name in names where !isDryRun {
+            try await changes?.delete("\(name)")
             try await target.renewLock()
         }
-        return unused.reduce(0) { $0 + (saved.lengths[$1] ?? 0) }
+        return names.reduce(0) { $0 + (saved?.lengths[$1] ?? 0) }
     }
 
     private func choice(_ retention: Retention, _ catalog: BackupCatalog) -> [Int: Retention.Reason] {
@@ -222,10 +286,9 @@ public struct PruneRun: Sendable {
         return Retention.hasJumped(catalog.backups) ? .clockJump : nil
     }
 
-    /// The backups to read. A nightly run prefers the oldest recent one, which differs least from those that go.
-    private func anchors(
-        in catalog: BackupCatalog, staying: [Int: Retention.Reason], readsNewest: Bool
-    ) throws -> [Int] {
+    /// The backups to read.
+    private func anchors(in catalog: BackupCatalog, for plan: Plan) throws -> [Int] {
+        let staying: [Int: Retention.Reason] = plan.staying
         let dated: [Retention.Backup] = catalog.backups.filter { $0.time != nil }
         let kept: [Retention.Backup] = dated.filter { staying[$0.number] != nil && !$0.isDamaged }
         let oldest: Retention.Backup? = kept.last {
@@ -236,7 +299,7 @@ public struct PruneRun: Sendable {
         let going: [Retention.Backup] = catalog.backups.filter {
             staying[$0.number] == nil && ($0.time != nil || !$0.isDamaged)
         }
-        if kept.isEmpty, !going.isEmpty { throw allDamaged("all that would stay") }
+        if kept.isEmpty, !going.isEmpty || !plan.changes.isEmpty { throw allDamaged("all that would stay") }
         let withFiles: [Retention.Backup] = dated.filter { staying[$0.number] != nil && $0.hasFiles }
         let losesFiles: Bool = going.contains { $0.hasFiles || $0.time == nil }
         if losesFiles, !withFiles.isEmpty, withFiles.allSatisfy(\.isDamaged) {

@@ -64,6 +64,10 @@ public struct RestoreRun: Sendable {
     public var isPartial: Bool = false
     /// The changes after the backup.
     public var replay: ChangeReplay?
+    /// Whether another backup may have data that this one lacks without saying so. The cluster then gets a loss.
+    public var leavesDataBehind: Bool = false
+    /// What the target has of the former cluster, and where to store that.
+    public var stamp: (former: FormerCluster, cluster: any FollowedCluster)?
 
     private var archive: BackupArchive
     private let cluster: any BackupCluster
@@ -90,7 +94,7 @@ public struct RestoreRun: Sendable {
         if let flaw = index.flaw {
             let effect: String =
                 index.notes == nil
-                ? "It said whether the backup lacks anything: if so, no loss is recorded, and lost names are free."
+                ? "It said whether the backup lacks anything: if so, lost names are free."
                 : "The restore does not need it."
             observer.warn("\(flaw) \(effect)")
         }
@@ -143,7 +147,7 @@ public struct RestoreRun: Sendable {
         _ salvage: Salvage, damaged: Set<FileName>, lacking gaps: BackupGaps, facts: ClusterFacts
     ) async throws -> Outcome {
         let index: BackupIndex = salvage.index
-        let hasLoss: Bool = gaps.isEmpty ? try await inheritsLoss(index) : true
+        let hasLoss: Bool = gaps.isEmpty && !leavesDataBehind ? try await inheritsLoss(index) : true
         try await cluster.beginRestore(of: facts, backupAt: time(of: index))
         var update = AccountUpdate(changes: replay?.changes ?? RegisterChanges(), counts: index.counts)
         do {
@@ -162,6 +166,7 @@ public struct RestoreRun: Sendable {
             }
             // Before the cluster opens, so that no stranger gets a lost name.
             let isRecorded: Bool = hasLoss ? try await cluster.recordLoss(of: gaps) : false
+            if let stamp { await stamp.cluster.stamp(stamp.former) }
             try await cluster.finishRestore()
             let rebuilt = Set<String>(salvage.rebuilt.values.joined().map(\.name))
             return Outcome(counts: update.counts, gaps: gaps, rebuiltFiles: rebuilt, isRecorded: isRecorded)

@@ -27,6 +27,8 @@ public struct Retention: Encodable, Equatable, Sendable {
         public var previous: WallTime?
         /// Whether its run could not read everything, or met an open loss.
         public var lacksData: Bool = false
+        /// The accounts and files that its run could not read.
+        var unsaved: Set<String> = []
         /// Whether one of its files is known to be lost.
         public var isDamaged: Bool = false
         /// Whether its run was told to leave out the files. Without notes, one that has no files counts too.
@@ -121,6 +123,16 @@ public struct Retention: Encodable, Equatable, Sendable {
             let withMedia: [Backup] = some.filter { !$0.isWithoutMedia }
             let ofFiles: [Backup] = (tests + [{ _ in true }]).compactMap { withMedia.first(where: $0) }
             return tests.compactMap { some.first(where: $0) } + ofFiles.filter(\.hasFiles)
+                + [some, withMedia].flatMap(lastCopies)
+        }
+    }
+
+    /// For each account or file that the newest run could not read, the last backup whose run could.
+    private static func lastCopies(among backups: [Backup]) -> [Backup] {
+        var wanted: Set<String> = backups.first?.unsaved ?? []
+        return backups.filter { backup in
+            defer { if !backup.isDamaged { wanted.formIntersection(backup.unsaved) } }
+            return !wanted.isSubset(of: backup.unsaved)
         }
     }
 

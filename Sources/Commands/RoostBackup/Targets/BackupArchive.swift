@@ -2,6 +2,8 @@ import RoostCore
 
 /// The backups of a target, as one listing has found them. Whatever it reads is checked.
 public struct BackupArchive: Sendable {
+    static let unmarked: String = "Later runs do not know of the damage. Make the next backup with --full."
+
     let target: any BackupTarget
     let keys: Keyring?
     let lengths: [FileName: Int]
@@ -30,13 +32,6 @@ public struct BackupArchive: Sendable {
 
     /// The files after the newest backup: those of a run that was killed, or of a backup whose index is missing.
     var unindexed: [FileName] { lengths.keys.filter { $0.number > numbers.first ?? 0 } }
-
-    /// Whether those files may go as a killed run's. Its lock is only a hint, which is not enough during a loss.
-    func hasLeftovers(asking cluster: any BackupCluster) async -> Bool {
-        guard !unindexed.isEmpty, await target.followsKilledRun else { return false }
-        if case .open = await cluster.losses() { return false }
-        return true
-    }
 
     /// The backup of this number, or else the newest. A newest one that is unusable is never passed over silently.
     public func chosen(_ number: Int?) async throws -> BackupIndex {
@@ -146,7 +141,7 @@ public struct BackupArchive: Sendable {
                 try await target.write("\(pack.mark)", [])
             }
         } catch {
-            observer.warn("Later runs do not know of the damage. Make the next backup with --full. \(error)")
+            observer.warn("\(Self.unmarked) \(error)")
         }
     }
 

@@ -58,10 +58,12 @@ public struct BackupCatalog: Sendable {
         newest = index
     }
 
-    /// The packs of a backup that each of those needs too that do not stay. Damage in them is the same for all.
-    func packs(of number: Int, sharedWithAllBut staying: Set<Int>) -> Set<FileName> {
+    /// The packs of a backup that each of the others needs too. Damage in them is the same for all. Without others,
+    /// these are the packs that it has not written itself.
+    func packs(of number: Int, sharedWith others: Set<Int>) -> Set<FileName> {
         let own = Set<FileName>(entries.first { $0.backup.number == number }?.packs ?? [])
-        return entries.filter { !staying.contains($0.backup.number) }.reduce(own) { $0.intersection($1.packs ?? []) }
+        guard !others.isEmpty else { return own.filter { $0.number < number } }
+        return entries.filter { others.contains($0.backup.number) }.reduce(own) { $0.intersection($1.packs ?? []) }
     }
 
     /// Those of these files that none of these backups needs.
@@ -78,8 +80,9 @@ public struct BackupCatalog: Sendable {
     private static func entry(of index: BackupIndex) -> Entry {
         var backup = Retention.Backup(number: index.number, time: index.time)
         backup.lacksData = index.notes?.lacksData == true
+        if let lacks = index.notes?.lacks { backup.unsaved = lacks.accounts.union(lacks.files) }
         (backup.hasNotes, backup.hasFiles) = (index.notes != nil, index.counts.files > 0)
-        backup.isWithoutMedia = index.notes?.isWithoutMedia ?? !backup.hasFiles
+        backup.isWithoutMedia = index.isWithoutMedia
         if let previous = index.notes?.previous, previous != 0 { backup.previous = previous }
         return Entry(backup: backup, packs: index.packs.map(\.name))
     }

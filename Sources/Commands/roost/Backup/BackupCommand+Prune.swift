@@ -1,15 +1,17 @@
 import ArgumentParser
 import RoostBackup
+import RoostOperator
 
 extension BackupCommand {
     struct Prune: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Delete older backups, also on a full target. Later runs keep as many as before.",
             discussion: """
-                It first reads the newest whole backups that stay. It exits with 2 if it finds damage, or if a backup \
-                stays that is known to be damaged. It deletes nothing and exits with 1 while the cluster has an open \
-                loss or cannot say whether it has one, while it may be behind the target, while the newest packs have \
-                no index, and after a jump of the clock.
+                It first reads the newest whole backups that stay. It exits with 2 if it finds damage, if a backup \
+                stays that is known to be damaged, or if the target has lost its newest one. It deletes nothing and \
+                exits with 1 while the cluster has an open loss or cannot say whether it has one, while it may be \
+                behind the target, while the newest packs have no index, and after a jump of the clock. It also exits \
+                with 1 if older packs without an index must stay.
                 """)
 
         @OptionGroup var options: TargetOptions
@@ -61,13 +63,18 @@ extension BackupCommand {
                 throw error
             }
             let report = PruneReport(outcome)
-            let lines: [String] = report.lines(isDone: !dryRun) + ["Later runs keep as many as before."]
+            var lines: [String] = report.lines(isDone: !dryRun) + ["Later runs keep as many as before."]
+            lines.append(
+                "Not checked: whether all that stays can be read back. "
+                    + "This has read \(ByteCount.text(outcome.readBytes)), and roost backup verify reads all.")
+            if force { lines.append("Not checked: whether the cluster or the target has lost data.") }
             try opened.display.result(report, text: lines.joined(separator: "\n"))
             if outcome.hasFoundDamage {
                 if let hold = report.hold { opened.display.remark(hold) }
                 if !dryRun { await herald.tellOfDamage(node) }
                 throw BackupDisplay.unusable
             }
+            if outcome.keepsStrays { throw ExitCode.failure }
             guard let hold = report.hold else { return }
             if outcome.hold == .unproven, !dryRun {
                 opened.display.warn("The cluster may run on an older copy of its data. A backup checks that.")

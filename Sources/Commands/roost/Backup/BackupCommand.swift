@@ -20,49 +20,6 @@ struct BackupCommand: AsyncParsableCommand {
             """,
         subcommands: [Create.self, Verify.self, List.self, Prune.self, Unfollow.self], defaultSubcommand: Create.self)
 
-    struct Verify: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "Read all backups of a target, and name each file that is unusable. It needs no cluster.")
-
-        @OptionGroup var options: TargetOptions
-        @Option(help: "Check only this backup.")
-        var number: Int?
-
-        func run() async throws {
-            try await options.open { opened in
-                let archive = try await BackupArchive(opened.target, keys: opened.keys)
-                var check = BackupCheck(
-                    archive, accounts: ClusterAccounts.self,
-                    files: ClusterFiles.self, observer: opened.display)
-                let verdicts: [BackupCheck.Verdict] = try await check.verdicts(only: number)
-                var listing = BackupListing()
-                for verdict in verdicts.reversed() {
-                    if let index = verdict.index, verdict.faults.isEmpty { listing.backups.append(BackupReport(index)) }
-                    for fault in verdict.faults + verdict.flaws { listing.add(fault, of: verdict.number) }
-                }
-                if let index = verdicts.first?.index {
-                    let changes = try await ChangeArchive(opened.changes, keys: opened.keys)
-                    listing.add(try await ChangeReplay(changes, after: index, in: archive), after: index)
-                }
-                let passed: String = "These were read in full, and can be restored:\n\(listing.table)"
-                try opened.display.result(listing, text: listing.backups.isEmpty ? "No backup has passed." : passed)
-                try listing.requireNoFault(advice: Verify.advice(after: verdicts))
-            }
-        }
-
-        private static func advice(after verdicts: [BackupCheck.Verdict]) -> [String] {
-            let needsNew: Bool = verdicts.first?.faults.contains(where: \.isLost) ?? false
-            let isPartial: Bool = verdicts.contains { $0.index != nil && $0.faults.contains(where: \.isLost) }
-            let hasFlaws: Bool = verdicts.contains { !$0.flaws.isEmpty }
-            let advice: [(Bool, String)] = [
-                (needsNew, "If the cluster still runs, make a new backup with --full."),
-                (isPartial, "roost restore --partial restores all that is whole of a damaged backup."),
-                (hasFlaws, "A restore needs only one of an index and its spare, and no spare of a whole pack."),
-            ]
-            return advice.filter { $0.0 }.map { $0.1 }
-        }
-    }
-
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "List the backups of a target. It checks no data.")
 

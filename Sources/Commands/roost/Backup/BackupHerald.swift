@@ -39,10 +39,11 @@ struct BackupHerald {
         await tellOnce(node, report, of: "failure")
     }
 
-    /// Adds the warnings of `roost backup prune` or of the follower to those of the last run.
-    func tellOfDamage(_ node: NodeOption, foundBy finder: String = "pruning") async {
+    /// Adds these findings, or else the display's warnings, to the warnings of the last run.
+    func tellOfDamage(_ node: NodeOption, foundBy finder: String = "pruning", _ findings: [String]? = nil) async {
         var report: BackupRunReport = run
-        (report.isPruning, report.warnings) = (true, display.lastingWarnings.map { "Found by \(finder): \($0)" })
+        report.isPruning = true
+        report.warnings = (findings ?? display.lastingWarnings).map { "Found by \(finder): \($0)" }
         await tellOnce(node, report, of: "damage")
     }
 

@@ -24,22 +24,40 @@ struct ClusterHistory: FollowedCluster {
     }
 
     func stamp(_ number: Int, at time: WallTime) async -> Bool {
-        await post("/admin/v1/backup/stamp", number, time) == .present
+        await post("/admin/v1/backup/stamp", BackupStamp(target: target, number: number, at: time)).isStored == true
     }
 
     func findStamp(_ number: Int, at time: WallTime?) async -> StampState {
-        await post("/admin/v1/backup/find-stamp", number, time)
+        let answer: BackupStamp.Answer = await find(BackupStamp(target: target, number: number, at: time))
+        if let failure = answer.failure { return .unknown(failure) }
+        if answer.isStored == true { return .present }
+        return .absent(isForgotten: answer.isStored == nil, unstampedAt: answer.unstampedAtMs ?? 0)
     }
 
-    private func post(_ path: String, _ number: Int, _ time: WallTime?) async -> StampState {
+    func timeOfBackup(_ number: Int) async -> WallTime? {
+        let answer: BackupStamp.Answer = await find(BackupStamp(target: target, number: number, at: nil))
+        return answer.isReported == true ? answer.atMs : nil
+    }
+
+    func stamp(_ former: FormerCluster) async {
+        _ = await post("/admin/v1/backup/stamp", BackupStamp(target: "\(former.id)", number: 0, at: former.savedUntil))
+    }
+
+    func timeSeen(of former: UniqueID) async throws -> WallTime? {
+        let answer: BackupStamp.Answer = await find(BackupStamp(target: "\(former)", number: 0, at: nil))
+        if let failure = answer.failure { throw Refused(failure) }
+        return answer.atMs
+    }
+
+    private func find(_ stamp: BackupStamp) async -> BackupStamp.Answer {
+        await post("/admin/v1/backup/find-stamp", stamp)
+    }
+
+    private func post(_ path: String, _ stamp: BackupStamp) async -> BackupStamp.Answer {
         do {
-            let body: [UInt8] = try await admin.post(path, json: BackupStamp(target: target, number: number, at: time))
-            let answer: BackupStamp.Answer = try JSONDecoder().decode(BackupStamp.Answer.self, from: Data(body))
-            if let failure = answer.failure { return .unknown(failure) }
-            if answer.isStored == true { return .present }
-            return .absent(isForgotten: answer.isStored == nil, unstampedAt: answer.unstampedAtMs ?? 0)
+            return try JSONDecoder().decode(BackupStamp.Answer.self, from: Data(await admin.post(path, json: stamp)))
         } catch {
-            return .unknown("\(error)")
+            return .failed("\(error)")
         }
     }
 
@@ -49,21 +67,6 @@ struct ClusterHistory: FollowedCluster {
             try await admin.post(path, json: [String: String]())
         } catch ClientError.refused(_, status: 404, _, _) {
             // Release 0.7 records no losses, and so no backup of it is deleted.
-        }
-    }
-
-    func recordedLosses() async throws -> (open: [NotedLoss], keys: Set<String>) {
-        do {
-            let answer: LossesAnswer = try await admin.get("/admin/v1/losses", as: LossesAnswer.self)
-            // That cause is listed only while it is open.
-            let open: [NotedLoss] = answer.losses.filter { $0.cause != Loss.uncheckedRegion }.map { loss in
-                var files = LostData()
-                files.files = loss.lost.files
-                return NotedLoss(key: loss.key, isOnlyFiles: !files.files.isEmpty && loss.lost == files)
-            }
-            return (open, Set((answer.losses + answer.accepted).map(\.key)))
-        } catch ClientError.refused(_, status: 404, _, _) {
-            return ([], [])
         }
     }
 
@@ -89,17 +92,19 @@ struct ClusterHistory: FollowedCluster {
         return count
     }
 
-    func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime, rewind: WallTime) {
+    func lossHistory() async throws -> LossHistory {
         func last(of losses: [Loss]) -> WallTime {
             losses.filter { $0.reach == .registers }.map(\.lastFoundAtMs).max() ?? 0
         }
         do {
             let answer: LossesAnswer = try await admin.get("/admin/v1/losses", as: LossesAnswer.self)
-            return (
-                last(of: answer.losses.filter(\.mayUndoChanges)), last(of: answer.accepted), answer.rewoundAtMs ?? 0
-            )
+            var history = LossHistory()
+            history.openAt = last(of: answer.losses.filter(\.mayUndoChanges))
+            (history.acceptedAt, history.rewoundAt) = (last(of: answer.accepted), answer.rewoundAtMs ?? 0)
+            history.keys = Set((answer.losses + answer.accepted).map(\.key))
+            return history
         } catch ClientError.refused(_, status: 404, _, _) {
-            return (0, 0, 0)
+            return LossHistory()
         }
     }
 }

@@ -40,10 +40,16 @@ struct ClusterRestoration: BackupCluster {
         }
         guard answer.losses.isEmpty else {
             let lost: [LostData] = answer.losses.map(\.lost)
+            // That cause is listed only while it is open.
+            let noted: [NotedLoss] = answer.losses.filter { $0.cause != Loss.uncheckedRegion }.map { loss in
+                var files = LostData()
+                files.files = loss.lost.files
+                return NotedLoss(key: loss.key, isOnlyFiles: !files.files.isEmpty && loss.lost == files)
+            }
             return .open(
                 BackupGaps(
                     accounts: Set(lost.flatMap(\.accounts)), files: Set(lost.flatMap(\.files)),
-                    hasUnknown: lost.contains { $0.holdsAllNames || !$0.unknownSlots.isEmpty }))
+                    hasUnknown: lost.contains { $0.holdsAllNames || !$0.unknownSlots.isEmpty }), noted: noted)
         }
         guard !answer.isComplete else { return .absent }
         let doubts: [String] = answer.doubts

@@ -30,7 +30,9 @@ struct PruneReport: Encodable {
 
     func lines(isDone: Bool = true) -> [String] {
         let count: String = kept.count == 1 ? "1 backup stays" : "\(kept.count) backups stay"
-        let numbers: String = deleted.isEmpty ? "none" : deleted.map(String.init).joined(separator: ", ")
+        let list: String = deleted.map(String.init).joined(separator: ", ")
+        let nothing: String = freedBytes == 0 ? "no backup" : "only changes or leftover files"
+        let numbers: String = deleted.isEmpty ? nothing : "backup\(deleted.count == 1 ? "" : "s") \(list)"
         let space: String = freedBytes == 0 ? "" : ", which frees \(ByteCount.text(freedBytes))"
         let exceptions: [String] = kept.compactMap { backup in
             switch backup.reason {

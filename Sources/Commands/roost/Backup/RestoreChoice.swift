@@ -47,6 +47,9 @@ struct RestoreChoice {
                 "  --number \(other.index.number)  From before a loss. Messages and files are as of "
                     + "\(other.index.time.utcText), and changes of accounts are saved up to \(Self.reach(of: other)). "
                     + "It drops all that happened later: new accounts, and later deletions and suspensions.")
+            if other.index.notes?.isWithoutMedia == true {
+                lines.append("    That backup has no media: roost backup list shows which earlier ones have files.")
+            }
             if other.isDamaged {
                 lines.append("    That backup is damaged: add --partial, or take an earlier one of roost backup list.")
             }

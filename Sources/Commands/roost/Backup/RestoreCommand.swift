@@ -71,6 +71,14 @@ struct RestoreCommand: AsyncParsableCommand {
             try doubt?.raise(on: opened.display, isChosen: number != nil)
             let replay: ChangeReplay? = try await replaying.changes(
                 after: index, in: archive, saved, on: opened.display, isPartial: partial)
+            let leftBehind: String? = await RestoreDoubt.leftBehind(by: index, in: archive)
+            if let leftBehind { opened.display.warn(leftBehind) }
+            var former: FormerCluster?
+            do {
+                former = try await FormerCluster(in: archive, saved)
+            } catch {
+                opened.display.warn("The target may have newer data than this restore can read: \(error)")
+            }
             var region: String?
             var loss: String?
             var outcome: RestoreRun.Outcome?
@@ -84,7 +92,8 @@ struct RestoreCommand: AsyncParsableCommand {
                     from: archive, cluster: cluster,
                     accounts: ClusterAccounts(admin: admin), files: ClusterFiles(admin: admin), observer: opened.display
                 )
-                (run.isPartial, run.replay) = (partial, replay)
+                (run.isPartial, run.replay, run.leavesDataBehind) = (partial, replay, leftBehind != nil)
+                run.stamp = former.map { ($0, ClusterHistory(admin: admin, target: options.fullName)) }
                 outcome = try await run.run(index)
                 if !closed, index.facts.clusterVersion >= EpochRecord.regionsVersion {
                     let end: ClusterFactsAnswer = try await cluster.finish()
@@ -97,9 +106,11 @@ struct RestoreCommand: AsyncParsableCommand {
                 restored.lacks = gaps
                 opened.display.warn(RestoreCommand.advice(on: gaps, isRecorded: outcome?.isRecorded == true))
             } else if outcome?.isRecorded == true {
-                opened.display.warn(
-                    "The former cluster had an open loss that this restore may not have mended. "
-                        + "No backup is deleted until you accept it: see roost losses.")
+                let reason: String =
+                    leftBehind == nil
+                    ? "The former cluster had an open loss that this restore may not have mended."
+                    : "The cluster may lack data of other backups, which is an open loss."
+                opened.display.warn("\(reason) No backup is deleted until you accept it: see roost losses.")
             }
             let rebuilt: Set<String> = outcome?.rebuiltFiles ?? []
             if !rebuilt.isEmpty {

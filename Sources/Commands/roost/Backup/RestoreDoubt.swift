@@ -3,7 +3,7 @@ import RoostBackup
 
 /// A backup that is about to be restored has met a loss, so an earlier one may be the better choice.
 struct RestoreDoubt {
-    /// The newest earlier backup without a known fault.
+    /// The newest earlier backup without a known fault. One with media comes first.
     private(set) var whole: BackupReport?
     /// If the chosen one has no users, the newest earlier one that has some.
     private var withUsers: BackupReport?
@@ -16,18 +16,48 @@ struct RestoreDoubt {
         guard index.notes?.lacksData == true else { return nil }
         chosen = BackupReport(index)
         earlier = archive.numbers.filter { $0 < index.number }
+        var hasMedia: Bool = false
         for number in earlier {
             do {
                 let other: BackupIndex = try await archive.index(number)
                 var report = BackupReport(other)
                 report.isDamaged = archive.isDamaged(other)
-                if whole == nil, report.isDamaged == false, other.notes?.lacksData != true { whole = report }
+                let isBetter: Bool = whole == nil || !hasMedia && !other.isWithoutMedia
+                if isBetter, report.isDamaged == false, other.notes?.lacksData != true {
+                    (whole, hasMedia) = (report, !other.isWithoutMedia)
+                }
                 if withUsers == nil, chosen.users == 0, report.users > 0 { withUsers = report }
             } catch {
                 unread.append("Backup \(number) cannot be read: \(error)")
             }
-            if whole != nil, chosen.users > 0 || withUsers != nil { break }
+            if hasMedia, chosen.users > 0 || withUsers != nil { break }
         }
+    }
+
+    /// The warning if another backup may have data that the chosen one lacks, although its notes name none.
+    static func leftBehind(by index: BackupIndex, in archive: BackupArchive) async -> String? {
+        guard index.isWithoutMedia || index.notes == nil else { return nil }
+        let previous: Int? = archive.numbers.first { $0 < index.number }
+        for number in archive.numbers where index.isWithoutMedia || number == previous {
+            let other: BackupIndex
+            do {
+                other = try await archive.index(number)
+            } catch {
+                guard index.notes?.isWithoutMedia == true, (error as? UnusableFile)?.isLost != true else { continue }
+                return "Backup \(index.number) has no files, and backup \(number) may have some: \(error)"
+            }
+            let offer: String = "Backup \(number) has \(BackupReport(other).contents): see --number \(number)."
+            if index.isWithoutMedia, other.counts.files > 0, index.notes != nil || number < index.number {
+                return "Backup \(index.number) has no files. \(offer)"
+            }
+            // Release 0.7 writes no notes. After a backup that has some, they are probably lost.
+            guard index.notes == nil, number == previous, let notes = other.notes else { continue }
+            let (old, new): (BackupCounts, BackupCounts) = (other.counts, index.counts)
+            if notes.lacksData || old.users > new.users || old.groups > new.groups || old.files > new.files {
+                return "Backup \(index.number) may have been made during a loss. \(offer)"
+            }
+        }
+        return nil
     }
 
     /// Warns. It refuses a backup without users beside earlier ones, unless the operator has chosen the number.

@@ -62,8 +62,8 @@ struct LossesCommand: AsyncParsableCommand {
             Loss.uncheckedRegion: "a link or an unlink that is not complete. If it has ended, run it again. "
                 + "After a restore with --alone, run roost reopen --alone",
             Loss.uncheckedBackup: "a backup cannot tell whether the nodes run on an older copy of their data, "
-                + "or was made during a loss that they no longer know. If they run on such a copy, "
-                + "run roost losses declare. Accept this if you need no older backup",
+                + "was made during a loss that they no longer know, or has data that their restore has left out. "
+                + "If they run on such a copy, run roost losses declare. Accept this if you need no older backup",
             Loss.lostRecord: "the record of losses is itself damaged or missing",
         ]
 

@@ -68,7 +68,8 @@ package struct Administration {
             SettingsResources(settings: settings),
             AuditResources(audit: port.audit, store: AuditStore(registers: registers)),
             ReadTokenResources(copy: port.readToken, control: control),
-            BackupStamps(registers: registers, notes: notes),
+            // A restore leaves its stamp before the cluster opens.
+            BackupStamps(registers: control.registers(isGated: false), notes: notes),
             OverviewResources(notes: notes, surveyor: surveyor, logger: logger),
             JoinDesk(settings, control: control, logger: logger),
         ])

@@ -54,6 +54,9 @@ actor ClusterNotes {
         }
     }
 
+    /// When a run has last reported a backup.
+    func reportedAt() async throws -> WallTime? { try await registers.record(BackupRecord.self)?.last.atMs }
+
     /// When a release that leaves no stamps has last reported a backup.
     func unstampedAt() async throws -> WallTime? { try await registers.record(BackupRecord.self)?.unstampedAt }
 

@@ -11,8 +11,14 @@ package struct BackupStamp: Codable, Equatable, Sendable {
         package var isStored: Bool?
         /// When a release that leaves no stamps has last reported a backup.
         package var unstampedAtMs: WallTime?
+        /// The time in the last stamp that matches.
+        package var atMs: WallTime?
+        /// Whether a run has reported a backup since that time. If not, the stamp's run may have saved nothing.
+        package var isReported: Bool?
         /// A refusal would be repeated, and a backup must not wait for a full disk.
         package var failure: String?
+
+        package static func failed(_ reason: String) -> Answer { Answer(failure: reason) }
     }
 
     /// A hash of the target's name and the backup's number, which outlast the index.
@@ -52,7 +58,7 @@ struct BackupStamps: AdminFeature {
         do {
             return try await work(stamp)
         } catch {
-            return BackupStamp.Answer(failure: (error as? Denial)?.text ?? "\(error)")
+            return .failed((error as? Denial)?.text ?? "\(error)")
         }
     }
 
@@ -66,8 +72,9 @@ struct BackupStamps: AdminFeature {
 
     private func find(_ stamp: BackupStamp) async throws -> BackupStamp.Answer {
         let stamps: [BackupStamp] = try await registers.record(Record.self, key: Self.key)?.stamps ?? []
-        if stamps.contains(where: { stamp.atMs == nil ? $0.place == stamp.place : $0.atMs == stamp.atMs }) {
-            return BackupStamp.Answer(isStored: true)
+        if let found = stamps.last(where: { stamp.atMs == nil ? $0.place == stamp.place : $0.atMs == stamp.atMs }) {
+            let reportedAt: WallTime = try await notes.reportedAt() ?? 0
+            return BackupStamp.Answer(isStored: true, atMs: found.atMs, isReported: reportedAt >= found.atMs ?? 0)
         }
         // Stamps come in the order in which the runs have ended, and by the clocks of several hosts.
         let middle: WallTime? = stamps.count < Self.countMax ? nil : stamps[Self.countMax / 2].atMs
