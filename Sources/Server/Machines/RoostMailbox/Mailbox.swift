@@ -388,6 +388,11 @@ public struct Mailbox: Sendable {
     /// The arrival number of the latest message.
     public var lastArrival: UInt64 { firstArrival + UInt64(arrivals.count) - 1 }
 
+    /// Puts each device's messages in the order of sending. Returns whether any has moved: cursors must then rewind.
+    public mutating func sortArrivals() -> Bool {
+        heldMessages > 1 && SendingOrder(streams: streams).sort(&arrivals)
+    }
+
     /// The oldest message that arrived after `cursor` and that `device` has not stored. It may not be durable yet.
     ///
     /// It is `mutating` although it changes nothing: it runs for every message, and this avoids a copy.
@@ -423,7 +428,7 @@ public struct Mailbox: Sendable {
             watermark: watermark, lostFrom: streams.values[stream].lostFrom(before: message.number, for: device))
     }
 
-    /// The streams with messages that `device` has not stored, by key. Also includes streams with skipped numbers that
+    /// The streams with messages that `device` has not stored, in order. Also has streams with skipped numbers that
     /// it has not acked: another replica may still hold those messages without knowing that they are skipped, or that
     /// their sender is held back.
     public func backlog(of device: DeviceID) -> [(key: StreamKey, stream: InboundStream)] {
@@ -437,7 +442,7 @@ public struct Mailbox: Sendable {
             guard hasSkipped || isHeld && !streams.values[place].isHeldBack else { continue }
             result.append((streams.keys[place], streams.values[place]))
         }
-        result.sort { $0.key < $1.key }
+        result.sort { SendingOrder.rank($0.key, $0.stream) < SendingOrder.rank($1.key, $1.stream) }
         return result
     }
 

@@ -8,7 +8,7 @@ public struct PendingMessage: Equatable, Sendable {
     public let number: StreamNumber
     /// The first eight bytes of SHA-256 of the body. Distinguishes a retry from another message with the same number.
     public let bodyHash: UInt64
-    /// When the sender's gateway received it. Shown to people, never compared.
+    /// When the sender's gateway received it. It orders the streams of a device, but nothing within one.
     public let sentAt: WallTime
     /// The length of the body in bytes.
     public internal(set) var bodyBytes: UInt32

@@ -47,6 +47,21 @@ struct MailboxTests {
         #expect(freed.segments.map(\.segment) == [4])
     }
 
+    @Test mutating func `a device's streams are sorted by time, and each keeps its own order`() {
+        let (old, other) = (StreamKey(device: key.device, stream: 9), StreamKey(device: 78, stream: 1))
+        let copied: [(StreamKey, StreamNumber, WallTime)] = [
+            (key, 1, 30), (other, 1, 99), (key, 2, 5), (old, 1, 10), (old, 2, 20),
+        ]
+        for (key, number, time) in copied {
+            mailbox.append(
+                key, from: sender, number: number, bodyHash: 0, bodyBytes: 1, sentAt: time, location: location(number))
+        }
+        let moved = [mailbox.sortArrivals(), mailbox.sortArrivals()]
+        let times = (UInt64(0)..<5).compactMap { mailbox.next(after: $0, for: phone)?.message.sentAt }
+        #expect(moved == [true, false] && times == [10, 99, 20, 30, 5])
+        #expect(mailbox.backlog(of: phone).map(\.key) == [old, key, other])
+    }
+
     @Test mutating func `a number belongs to one message: retries are recognised, others refused`() {
         append(1)
         #expect(decide(1) == .alreadyHeld)

@@ -97,6 +97,17 @@ import Testing
         #expect(session.timesOut() == [.fetch(fromDave, from: 1, count: Limits.windowDefault)])
     }
 
+    @Test func `a device's earlier stream is fetched whole before its later one, and others get their turns`() {
+        var session = Conversation.subscribing()
+        let later = StreamKey(device: fromAlice.device, stream: 99)
+        _ = session.backlog([fromAlice, later, fromDave].map { .init(key: $0, sender: alice, watermark: 0, top: 2) })
+        _ = session.timesOut()
+        #expect(session.fetched([1]).last == .fetch(fromDave, from: 1, count: Limits.windowDefault - 1))
+        for number in StreamNumber(1)...2 { _ = session.pushed(number, key: fromDave) }
+        session.machine.fetchFailed(fromDave, now: session.now)
+        #expect(session.timesOut() == [.fetch(fromAlice, from: 2, count: Limits.windowDefault - 3)])
+    }
+
     @Test func `a fetch without a majority is repeated`() {
         var session = Conversation.live()
         _ = session.announced(1)

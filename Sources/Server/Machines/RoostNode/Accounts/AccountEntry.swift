@@ -152,6 +152,7 @@ package struct AccountEntry: Sendable {
             subscription.outstanding.add(messages: watermark.distance(to: point.released), bytes: 0)
         }
         mailbox.subscribed(request.device, freed: &freed)
+        sortArrivals()
         subscriptions.append(subscription)
         sessions.add(subscription.name, of: address)
         welcome(subscription, slot: slot, wallTime: request.wallTime, into: &actions)
@@ -209,6 +210,7 @@ package struct AccountEntry: Sendable {
             released.contains(key) ? stream.backlog(key, of: device) : nil
         }
         guard !backlog.isEmpty else { return false }
+        sortArrivals()
         subscriptions[index].rewind()
         actions.reply(.subscribed(backlog), to: subscriptions[index])
         return true
@@ -230,6 +232,11 @@ package struct AccountEntry: Sendable {
     }
 
     // MARK: Pushing
+
+    private mutating func sortArrivals() {
+        guard mailbox.sortArrivals() else { return }
+        for index in subscriptions.indices { subscriptions[index].rewind() }
+    }
 
     /// Removes a message that the log refused.
     mutating func withdraw(_ key: StreamKey, number: StreamNumber) {

@@ -94,7 +94,7 @@ package struct Subscriptions: Sendable {
         subscribed.count(backlog, at: place, of: owners)
         if (0..<owners.count).allSatisfy(subscribed.isTaken) { unconfirmed.removeValue(forKey: token) }
         guard subscribed.isLive else { return nil }
-        let merged = exchange(&subscribed.backlog, with: [:]).values.sorted { $0.key < $1.key }
+        let merged = exchange(&subscribed.backlog, with: []).sorted { $0.key.device < $1.key.device }
         return (merged, wasLive, exchange(&subscribed.earlyPushes, with: []))
     }
 

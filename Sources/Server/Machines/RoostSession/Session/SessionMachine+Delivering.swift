@@ -72,8 +72,7 @@ extension SessionMachine {
         }
         // A number without a majority was never `sent`: the stream waits until its sender sends it again.
         if let delivery = deliveries[key], delivery.known > delivery.released, lagging.contains(key) {
-            lagging.remove(key)
-            lagging.append(key)
+            postpone(key, hasMoved: delivery.released != before)
         }
         finishDraining(into: &actions)
         guard deliveries[key]?.released == before else {
@@ -128,10 +127,19 @@ extension SessionMachine {
         guard now.since(watched.since) >= SessionMachine.busyGapTimeout else { return false }
         if released == watched.released { return true }
         // This stream moves, so the next one is watched.
-        lagging.remove(key)
-        lagging.append(key)
+        postpone(key, hasMoved: true)
         watchedGap = nil
         return false
+    }
+
+    /// Gives other streams their turn. Those of the same device stay behind a backlog that moves.
+    private mutating func postpone(_ key: StreamKey, hasMoved: Bool) {
+        let isDraining: Bool = hasMoved && !key.isCopy && releasedUpTo(key) < drainTargets[key] ?? 0
+        let keys: [StreamKey] = isDraining ? lagging.elements.filter { $0.device == key.device && !$0.isCopy } : [key]
+        for key in keys {
+            lagging.remove(key)
+            lagging.append(key)
+        }
     }
 
     private var firstNewGap: StreamKey? { lagging.first { !unfilled.contains($0) } }

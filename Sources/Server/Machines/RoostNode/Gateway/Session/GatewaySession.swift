@@ -53,7 +53,7 @@ package struct GatewaySession: Sendable {
         guard let slot, isLost(slot) else { return }
         machine.forgetBacklog()
         subscription?.isLive = false
-        subscription?.backlog = [:]
+        subscription?.backlog = []
         subscription?.earlyPushes = []
     }
 
@@ -75,7 +75,7 @@ package struct GatewaySession: Sendable {
         /// Whether the user has moved to another region during the session. The fence may have dropped acks.
         var hasMoved: Bool = false
         /// The merged backlogs from the owners, until the session is live.
-        var backlog: [StreamKey: BacklogStream] = [:]
+        var backlog: [BacklogStream] = []
         /// Pushes from before the session was live, at most a window. This node's own log is often faster than the
         /// answers of other owners.
         var earlyPushes: [GatewayReply.Push] = []
@@ -93,16 +93,23 @@ package struct GatewaySession: Sendable {
             deadline = now + GatewayMachine.operationDeadline
         }
 
-        /// Counts an owner's answer, and merges its backlog.
+        /// Counts an owner's answer, and merges its backlog. The longer one gives the order of the streams.
         mutating func count(_ entries: [BacklogStream], at place: Int, of owners: Owners) {
             answered |= 1 << UInt8(place)
             unconfirmed &= ~(1 << UInt8(place))
             isLive = isLive || owners.isQuorum(answered)
-            for entry in entries {
-                let known = backlog[entry.key]
-                backlog[entry.key] = .init(
-                    key: entry.key, sender: known?.sender ?? entry.sender,
-                    watermark: max(known?.watermark ?? 0, entry.watermark), top: max(known?.top ?? 0, entry.top))
+            let earlier: [BacklogStream] = exchange(&backlog, with: [])
+            var places: [StreamKey: Int] = [:]
+            for entry in entries.count > earlier.count ? entries + earlier : earlier + entries {
+                guard let index = places[entry.key] else {
+                    places[entry.key] = backlog.count
+                    backlog.append(entry)
+                    continue
+                }
+                let known: BacklogStream = backlog[index]
+                backlog[index] = BacklogStream(
+                    key: known.key, sender: known.sender, watermark: max(known.watermark, entry.watermark),
+                    top: max(known.top, entry.top))
             }
         }
 
