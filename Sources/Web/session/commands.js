@@ -6,7 +6,6 @@ import { lostIdentities } from "../device/going-back.js";
 import { agreeToPerson, verifiedMarks } from "../device/keys.js";
 import { firstEntry, retire } from "../device/own-keys.js";
 import { preview } from "../device/receiving.js";
-import { forBackup, takeRecovery } from "../device/recovery.js";
 import { reporting } from "../device/reports.js";
 import { groupKeysForNewDevice } from "../device/sender-keys.js";
 import { groupOf, isGroup, minute } from "../device/state.js";
@@ -170,12 +169,14 @@ export class Commands {
         return this.#chain((await this.#own()).user);
     }
 
-    forBackup() {
+    async forBackup() {
+        const { forBackup } = await import("../device/recovery.js");
         return this.#do(forBackup);
     }
 
-    /** @param {Parameters<typeof takeRecovery>[1]} recovery */
-    takeRecovery(recovery) {
+    /** @param {Parameters<typeof import("../device/recovery.js").takeRecovery>[1]} recovery */
+    async takeRecovery(recovery) {
+        const { takeRecovery } = await import("../device/recovery.js");
         return this.#do((state) => takeRecovery(state, recovery));
     }
 
