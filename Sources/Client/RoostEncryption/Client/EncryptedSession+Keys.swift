@@ -104,7 +104,8 @@ extension EncryptedSession {
             openWaiting(from: user, now: now)
         default:
             link.unanswered[user] = unanswered + 1
-            scheduleRefetch(user, at: now + EncryptedSession.failurePause * UInt64(min(unanswered + 1, 15)))
+            // A group waits during the first four pauses.
+            scheduleRefetch(user, at: now + EncryptedSession.failurePause * UInt64(min(max(unanswered - 2, 1), 15)))
         }
     }
 
