@@ -59,8 +59,23 @@ export function refuseCopy(state, id) {
  * @param {string} group
  * @param {string[]} added
  */
-export const addReaders = (state, group, added) => changeReaders(state, ({ to, readers, atMs }) =>
-    (to === group && Math.abs(state.nowMs - atMs) < 10 * second ? [...readers, ...added] : readers));
+export function addReaders(state, group, added) {
+    // A name that comes back may have another holder.
+    for (const { id, to } of incomplete(state)) takeLeftOut(state, id, (user) => to === group && added.includes(user));
+    changeReaders(state, ({ to, readers, atMs }) =>
+        (to === group && Math.abs(state.nowMs - atMs) < 10 * second ? [...readers, ...added] : readers));
+}
+
+/** @param {State} state */
+export const incomplete = (state) => state.copies.all.filter(({ leftOut }) => leftOut?.length);
+
+/** @param {State} state @param {number} id @param {(user: string) => boolean} isTaken */
+export function takeLeftOut({ copies }, id, isTaken) {
+    const all = copies.get(id)?.leftOut ?? [];
+    const taken = all.filter(isTaken);
+    if (taken.length > 0) copies.change(id, { leftOut: all.filter((user) => !isTaken(user)) });
+    return taken;
+}
 
 /** @param {State} state @param {(sent: { to: string, readers: string[], atMs: number }) => string[]} change */
 export function changeReaders({ drafts, copies, nowMs }, change) {

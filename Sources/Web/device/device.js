@@ -2,14 +2,14 @@ import { createDevice } from "../encryption/device.js";
 import { withoutOldPrekeys } from "../encryption/prekey.js";
 import { ticks } from "../history/ticks.js";
 import { ClientSession } from "../protocol/client-session.js";
-import { forgetOldCopies } from "./copies.js";
+import { forgetOldCopies, incomplete } from "./copies.js";
 import { fetchAll, fetchGroup, fetchKeys } from "./fetching.js";
 import { beginChecks, continueChecks } from "./going-back.js";
 import { announceDevices, takeFetchedGroup } from "./groups.js";
 import { forgetRemovedDevices, takeFetchedKeys } from "./keys.js";
 import { endSessions, pollLink, renewPrekey } from "./own-keys.js";
 import { openHeld, receive } from "./receiving.js";
-import { repair } from "./repair.js";
+import { repair, sendToLeftOut } from "./repair.js";
 import { reporting, reportUnopened } from "./reports.js";
 import { settleDoubts } from "./sender-keys.js";
 import { sealAgain, sealDrafts, sent } from "./sending.js";
@@ -67,7 +67,7 @@ export class Device {
     get nextDeadlineMs() {
         const { link, drafts, unread, self, nowMs } = this.state;
         const isWaiting = link.refetchAtMs.size + link.unchecked.length + drafts.size + unread.size > 0
-            || !self.prekeys.at(-1)?.uploadedAtMs;
+            || !self.prekeys.at(-1)?.uploadedAtMs || incomplete(this.state).length > 0;
         const nextSecondMs = nowMs - (nowMs % second) + second;
         return Math.min(this.session.nextDeadlineMs, link.isOnline && isWaiting ? nextSecondMs : Infinity);
     }
@@ -102,6 +102,7 @@ export class Device {
         continueChecks(state);
         pollLink(state);
         repair(state);
+        sendToLeftOut(state);
         await settleDoubts(state);
         await renewPrekey(state);
     }

@@ -1,11 +1,13 @@
+import { slotsMax } from "../encryption/body.js";
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { contentBytesMax, openContent, readContent } from "../encryption/content.js";
 import { states } from "../encryption/report.js";
-import { copyLifetimeMs } from "./copies.js";
+import { copyLifetimeMs, incomplete, takeLeftOut } from "./copies.js";
 import { write } from "./drafts.js";
+import { isFresh, needKeys } from "./fetching.js";
 import { report } from "./reports.js";
 import { shareKey } from "./sender-keys.js";
-import { hour, isGroup, minute, queueOf, second } from "./state.js";
+import { groupOf, hour, inParts, isGroup, minute, queueOf, second } from "./state.js";
 
 // Messages that cannot be read: the reader asks for them, and the sender answers from its copies.
 
@@ -17,6 +19,8 @@ const unreadMax = 5000;
 const unreadOfAuthorMax = 1000;
 const triesMax = 5;
 const idsMax = 200;
+/** After this many messages to members who were left out, further copies wait for the next step. */
+const dueMax = 16;
 /** In Base64, a longer message would exceed the limit of a body. */
 const resentBytesMax = contentBytesMax * 0.75 - 200;
 /** The sender may be resending already. */
@@ -140,11 +144,46 @@ export function resend(state, reader, to, ids) {
     const copies = [...state.copies.all, ...unsent];
     for (const message of new Set(ids.map(toBase64))) {
         const copy = copies.find((one) => one.message === message && one.readers.includes(reader.user));
-        const fits = copy && copy.json.length <= resentBytesMax;
-        const answer = fits ? { to: copy.to, content: copy.json } : { gone: true };
-        write(state, to, { type: "resent", id: fromBase64(message), ...answer }, { only: [reader] });
+        write(state, to, resentOf(message, copy), { only: [reader] });
     }
     shareKey(state, to, [reader]);
+}
+
+/** @param {string} message @param {{ to: string, json: Uint8Array }} [copy] */
+function resentOf(message, copy) {
+    const fits = copy && copy.json.length <= resentBytesMax;
+    const answer = fits ? { to: copy.to, content: copy.json } : { gone: true };
+    return { type: "resent", id: fromBase64(message), ...answer };
+}
+
+/**
+ * Fetches the keys of members who were left out, and sends them what they lack.
+ *
+ * @param {State} state
+ */
+export function sendToLeftOut(state) {
+    const { link, drafts, held, people } = state;
+    // The deletions of the backlog reach the copies one step after it.
+    if ((link.drainedAtMs ?? state.nowMs) === state.nowMs) return;
+    const busy = new Set([...drafts.all.filter(({ only }) => only), ...held.all.map(({ incoming }) => incoming)]
+        .map(({ to }) => to));
+    const sizeMax = drafts.size + dueMax;
+    const unknown = new Set();
+    const isDue = (/** @type {string} */ user) => {
+        if (state.isBlocked(user) || people.get(user)?.hasGoneBack) return false;
+        if (!isFresh(state, user) || (link.failed.has(user) && !link.keyless.has(user))) unknown.add(user);
+        return !unknown.has(user);
+    };
+    for (const copy of incomplete(state)) {
+        const list = groupOf(state, copy.to)?.members;
+        const [members, readers] = [new Set(list?.members), new Set(copy.readers)];
+        takeLeftOut(state, copy.id, (user) => !members.has(user) || !readers.has(user));
+        if (!list?.agreed || busy.has(copy.to) || drafts.size >= sizeMax) continue;
+        for (const only of inParts(state.readers(...takeLeftOut(state, copy.id, isDue)), slotsMax)) {
+            write(state, copy.to, resentOf(copy.message, copy), { only });
+        }
+    }
+    needKeys(state, ...unknown);
 }
 
 /**

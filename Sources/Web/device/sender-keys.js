@@ -45,8 +45,9 @@ export async function sealForGroup(state, draft) {
     if (members.version < version && !state.isRecent(`stale ${to}`, 10 * second)) fetchGroup(state, to);
     if (members.version < version || !members.agreed || link.fetching.has(own.user)) return undefined;
     const trusted = members.members.filter((user) => !state.people.get(user)?.newIdentity);
-    // A member whose keys cannot be fetched is left out, and asks for the message later.
-    const present = trusted.filter((user) => (link.failed.get(user) ?? 0) < fetchesMax);
+    // A member whose keys cannot be fetched is left out, and gets the message later.
+    const isSilent = (/** @type {string} */ user) => (link.failed.get(user) ?? 0) >= fetchesMax;
+    const present = trusted.filter((user) => !isSilent(user));
     const outdated = present.filter((user) => state.people.get(user)?.isOutdated
         || (!state.contacts.get(user) && !isFresh(state, user)));
     needKeys(state, ...outdated);
@@ -81,7 +82,7 @@ export async function sealForGroup(state, draft) {
 
     const sealed = await sealGroupMessage({ own, chain, members, senderKey, content: draft.json, random, ...admitted });
     state.groups.change(to, { ownKey: sealed.senderKey });
-    return { ...sealed, readers: trusted, other: members.version };
+    return { ...sealed, readers: trusted, leftOut: trusted.filter(isSilent), other: members.version };
 }
 
 /** @param {State} state @param {string} group @param {Reader[]} readers */

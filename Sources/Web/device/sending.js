@@ -78,7 +78,8 @@ export async function sealDrafts(state, isPaused, post) {
         const message = toBase64(sealed.id);
         const content = readContent(draft.json);
         const lifetimeS = lifetimeOf(content);
-        state.drafts.change(draft.id, { posted: { message, readers: sealed.readers }, seed: sealed.seed });
+        const { readers, leftOut, seed } = sealed;
+        state.drafts.change(draft.id, { posted: { message, readers, leftOut }, seed });
         state.updates.push({ type: "progress", id: draft.id, fields: { message } });
         post(draft, {
             body: sealed.body, seen: { own: (await state.chain(state.user)).entries.length, other: sealed.other },
@@ -127,9 +128,11 @@ export function sent(state, id, sentAtMs) {
     if (!draft?.posted || draft.only || draft.isAnnouncement || draft.isForgotten) return;
     const { to, json, seed, turn, posted } = draft;
     const storedAtMs = sentAtMs || state.nowMs + state.self.clockMs;
+    const copy = state.copies.get(id);
+    const leftOut = [...new Set([...(copy?.leftOut ?? []), ...(posted.leftOut ?? [])])];
     // A second turn gives the copy neither more time nor more readers.
     if (turn !== "again") keepCopy(state, { id, to, json, seed, storedAtMs, ...posted });
-    else if (state.copies.get(id)) state.copies.change(id, { storedAtMs });
+    else if (copy) state.copies.change(id, { storedAtMs, leftOut });
 }
 
 /**

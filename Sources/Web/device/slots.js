@@ -11,7 +11,10 @@ import { codeOf } from "./state.js";
 /** @typedef {import("./state.js").Incoming} Incoming */
 /** @typedef {import("./state.js").Reader} Reader */
 /** @typedef {import("./state.js").Seed} Seed */
-/** @typedef {{ body: Uint8Array, id: Uint8Array, readers: string[], other: number, seed: Seed }} Sealed */
+/**
+ * @typedef {{ body: Uint8Array, id: Uint8Array, readers: string[], leftOut?: string[], other: number,
+ *     seed: Seed }} Sealed
+ */
 
 /** @param {State} state @param {Reader} reader */
 export const sessionsWith = (state, { user, device }) => state.contacts.get(user)?.sessions.get(device) ?? [];

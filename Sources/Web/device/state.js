@@ -39,15 +39,17 @@ export const inParts = (items, size) =>
  * @property {Seed} [seed] Of its latest payload.
  * @property {"unconfirmed" | "again"} [turn] Readers may have it from before a restore, so it keeps its id. It was
  *     posted and no `sent` came, or it was `sent` and comes from its copy.
- * @property {{ message: string, readers: string[], latecomers?: string[] }} [posted] What the nodes may have.
+ * @property {{ message: string, readers: string[], latecomers?: string[], leftOut?: string[] }} [posted] What the
+ *     nodes may have.
  */
 
 /**
  * A sent message, for readers who could not decrypt it. `readers` are the accounts that may ask for it.
+ * `leftOut` are the members whose keys could not be fetched. They get it without asking.
  * `storedAtMs` is the nodes' time of its latest `sent`. Release 0.7 kept neither that nor the seed.
  *
  * @typedef {{ id: number, to: string, message: string, readers: string[], json: Uint8Array, atMs: number,
- *     seed?: Seed, storedAtMs?: number, latecomers?: string[] }} Copy
+ *     seed?: Seed, storedAtMs?: number, latecomers?: string[], leftOut?: string[] }} Copy
  */
 
 /**

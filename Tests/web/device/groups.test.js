@@ -138,3 +138,30 @@ scenario("a group does not wait for a member without keys, and a lost sender key
     await tell(alice, group, "second", bob, carol);
     same(bob.got("waiting").length, 1);
 }, { hasFaults: true });
+
+scenario("a member who was left out gets the message without asking, and a removed one does not", async () => {
+    const [alice, bob, carol, dave] = await signUp("alice", "bob", "carol", "dave");
+    const group = await create(alice, bob, carol, dave);
+    await rest(alice, bob, carol, dave);
+    await Promise.all([bob.close(), dave.close()]);
+    alice.forgeAnswer = (path, answer) => {
+        if ([bob, dave].some(({ name }) => path.startsWith(`users/${name}/keys`))) delete answer.identity;
+    };
+    alice.say(group, "first");
+    await until("the group goes on", async () => {
+        await alice.skip(1000);
+        return carol.texts.includes("first");
+    });
+    await alice.commands.removeMember(group, dave.name);
+    await rest(alice);
+    await alice.close();
+    const leftOut = () => alice.device.state.copies.all.flatMap((copy) => copy.leftOut ?? []);
+    holds(leftOut().includes(bob.name), "bob is noted");
+    alice.forgeAnswer = () => {};
+    await alice.start();
+    await until("nobody is left out", () => leftOut().length === 0 && alice.isIdle);
+    await alice.close();
+    holds(!alice.device.state.contacts.get(dave.name)?.sessions.size, "nothing was encrypted for dave");
+    await bob.start();
+    await until("bob reads it", () => bob.texts.includes("first"));
+});

@@ -74,6 +74,13 @@ struct ConnectionState: Equatable, Sendable {
     var hasDrained: Bool { drainedAt != nil }
     /// The backlog may delete a message. And its old view would tell readers that the chain's lost end will not come.
     var maySendAgain: Bool { isSettled && !isUploadingChain }
+
+    /// Whether the last answer is too old to begin a session. A missing prekey is looked for once for each draft.
+    func needsPrekey(of reader: Reader, for draft: Draft, now: WallTime) -> Bool {
+        guard let fetched = fetched[reader.user] else { return true }
+        return fetched.prekeys[reader] == nil && fetched.nextID <= draft.id
+            || now.since(fetched.at) >= EncryptedSession.prekeysFresh
+    }
 }
 
 struct FetchedPrekeys: Equatable, Sendable {

@@ -9,6 +9,8 @@ struct Draft: Equatable, Sendable {
         var readers: [Reader]
         /// Those of them who have joined since.
         var latecomers: [Reader] = []
+        /// The members whose keys could not be fetched.
+        var leftOut: [UserName] = []
     }
 
     /// Whether readers may have the message from before a restore. It then keeps its id.
@@ -53,6 +55,7 @@ struct Draft: Equatable, Sendable {
 
     /// New members may ask for a message that is on its way for the first time.
     mutating func add(_ readers: [Reader]) {
+        posted?.leftOut.removeAll { readers.contains(.anyDevice(of: $0)) }
         guard turn != .again, let known = posted?.readers else { return }
         let new: [Reader] = readers.filter { !known.contains($0) }
         posted?.readers += new

@@ -92,9 +92,7 @@ extension EncryptedSession {
                 $0.posted?.message == id && peer.wasAddressed($0.posted?.readers ?? [], in: $0.to)
             }
             let content = copy?.content ?? draft?.content
-            // In base64, a long message can exceed the limit of a body.
-            let fits = (content?.bytes.count ?? 0) <= EncryptedSession.contentBytesMax * 3 / 4 - 200
-            write(.resent(id, fits ? content?.bytes : nil, to: copy?.to ?? draft?.to), to: peer, only: [reader.device])
+            write(.resent(id, ifItFits: content, to: copy?.to ?? draft?.to), to: peer, only: [reader.device])
         }
         if let group { resendSenderKey(of: group, to: reader) }
     }

@@ -113,7 +113,7 @@ extension EncryptedSession {
         let lacking = keys.readers(of: other, only: draft.only).filter {
             draft.renews || keys.lacksSession(with: $0, now: now)
         }
-        let unfetched = Set(lacking.filter { needsPrekey(of: $0, for: draft, now: now) }.map(\.user))
+        let unfetched = Set(lacking.filter { link.needsPrekey(of: $0, for: draft, now: now) }.map(\.user))
         guard unfetched.isEmpty else {
             return unfetched.contains { link.refetchAt[$0] != nil } ? .waits : .lacksKeys(unfetched.sorted())
         }
@@ -125,13 +125,6 @@ extension EncryptedSession {
             return now.since(learnedAt) < EncryptedSession.newDeviceTimeout
         }
         return isNew ? .waits : .ready
-    }
-
-    /// Whether the last answer is too old to begin a session. A missing prekey is looked for once for each draft.
-    func needsPrekey(of reader: Reader, for draft: Draft, now: WallTime) -> Bool {
-        guard let fetched = link.fetched[reader.user] else { return true }
-        return fetched.prekeys[reader] == nil && fetched.nextID <= draft.id
-            || now.since(fetched.at) >= EncryptedSession.prekeysFresh
     }
 
     /// Returns whether later messages to the same person may follow.

@@ -157,6 +157,7 @@ public struct EncryptedSession: Equatable, Sendable {
         if let drainedAt = link.drainedAt {
             if now.since(drainedAt) >= EncryptedSession.day { forgetOld(now: now) }
             if isReady { repair(now: now, random: &random) }
+            if isReady { sendToLeftOut(now: now) }
         }
         renewPrekey(now: now, random: &random)
         continueLinking(now: now)

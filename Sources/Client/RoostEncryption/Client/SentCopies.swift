@@ -10,6 +10,8 @@ struct SentCopy: Equatable, Sendable {
         var storedAt: WallTime
         /// Readers who joined just after it. They may ask for it, but it was not written to them.
         var latecomers: [Reader] = []
+        /// The members whose keys could not be fetched. They get it without asking.
+        var leftOut: [UserName] = []
     }
 
     /// How long copies are kept.
@@ -33,6 +35,14 @@ struct SentCopy: Equatable, Sendable {
     }
 }
 
+extension Content {
+    /// In base64, a long message can exceed the limit of a body. It then counts as gone.
+    static func resent(_ id: MessageID, ifItFits json: SecretBytes?, to: Address?) -> Content {
+        let fits: Bool = (json?.bytes.count ?? 0) <= EncryptedSession.contentBytesMax * 3 / 4 - 200
+        return .resent(id, fits ? json?.bytes : nil, to: to)
+    }
+}
+
 /// A sent message that this device can send again under its id.
 public struct KeptMessage: Sendable {
     /// Its id.
@@ -49,6 +59,9 @@ public struct KeptMessage: Sendable {
 
 /// The copies of a device, oldest first, and who may still get each.
 struct SentCopies: Equatable, Sendable {
+    /// After this many messages to members who were left out, further copies wait for the next step.
+    private static let dueMax: Int = 16
+
     private(set) var all: [SentCopy]
     private var changed: [MessageID] = []
 
@@ -65,6 +78,8 @@ struct SentCopies: Equatable, Sendable {
         if draft.turn == .again {
             if let index = all.firstIndex(where: { $0.message == posted.message }) {
                 all[index].source?.storedAt = storedAt
+                let earlier: [UserName] = all[index].source?.leftOut ?? []
+                all[index].source?.leftOut = Set(earlier + posted.leftOut).sorted()
             }
             return
         }
@@ -72,7 +87,9 @@ struct SentCopies: Equatable, Sendable {
             SentCopy(
                 message: posted.message, to: draft.to, readers: posted.readers, content: draft.content, sentAt: now,
                 source: draft.seed.map {
-                    SentCopy.Source(draft: draft.id, seed: $0, storedAt: storedAt, latecomers: posted.latecomers)
+                    SentCopy.Source(
+                        draft: draft.id, seed: $0, storedAt: storedAt, latecomers: posted.latecomers,
+                        leftOut: posted.leftOut)
                 }))
     }
 
@@ -96,8 +113,12 @@ struct SentCopies: Equatable, Sendable {
 
     // MARK: Readers
 
-    mutating func add(_ readers: [Reader], where isConcerned: (SentCopy) -> Bool) {
-        for index in all.indices where isConcerned(all[index]) {
+    mutating func add(_ readers: [Reader], to group: Address, where isConcerned: (SentCopy) -> Bool) {
+        for index in all.indices where all[index].to == group {
+            // A name that comes back may have another holder.
+            takeLeftOut(at: index) { readers.contains(.anyDevice(of: $0)) }
+        }
+        for index in all.indices where all[index].to == group && isConcerned(all[index]) {
             let new: [Reader] = readers.filter { !all[index].readers.contains($0) }
             all[index].readers += new
             all[index].source?.latecomers += new
@@ -110,6 +131,43 @@ struct SentCopies: Equatable, Sendable {
             all[index].readers.removeAll { $0.user == user }
             changed.append(all[index].message)
         }
+    }
+
+    // MARK: Members who were left out
+
+    /// Each such member, with the latest draft that it lacks. Forgets those who have gone or have a new identity.
+    mutating func leftOut(_ keys: KeyStore) -> [UserName: EncryptedSession.DraftID] {
+        var latest: [UserName: EncryptedSession.DraftID] = [:]
+        for index in all.indices where all[index].source?.leftOut.isEmpty == false {
+            let members: [UserName] = keys.members(of: all[index].to)?.members ?? []
+            let entitled: Set<UserName> = Set(all[index].readers.map(\.user)).intersection(members)
+            takeLeftOut(at: index) { !entitled.contains($0) }
+            guard let source = all[index].source else { continue }
+            for member in source.leftOut { latest[member] = max(latest[member] ?? 0, source.draft) }
+        }
+        return latest
+    }
+
+    /// The next copies for members whose keys have come, each with the devices for one body.
+    mutating func takeDue(_ known: MemberKeys, except busy: Set<Address>) -> [(SentCopy, [Reader])] {
+        var due: [(SentCopy, [Reader])] = []
+        for (index, copy) in all.enumerated() where due.count < SentCopies.dueMax && !busy.contains(copy.to) {
+            guard let source = copy.source, let list = known.keys.members(of: copy.to), list.isAgreed else { continue }
+            let users: Set<UserName> = takeLeftOut(at: index) { known.hasAnswer(about: $0, after: source.draft) }
+            guard !users.isEmpty else { continue }
+            let readers: [Reader] = known.keys.readers(in: list).filter { users.contains($0.user) }
+            due += PersonBody.batches(of: readers, slotsMax: PersonBody.slotsMax).map { (copy, $0) }
+        }
+        return due
+    }
+
+    @discardableResult
+    private mutating func takeLeftOut(at index: Int, where isTaken: (UserName) -> Bool) -> Set<UserName> {
+        let taken: Set<UserName> = Set(all[index].source?.leftOut.filter(isTaken) ?? [])
+        guard !taken.isEmpty else { return [] }
+        all[index].source?.leftOut.removeAll(where: taken.contains)
+        changed.append(all[index].message)
+        return taken
     }
 
     // MARK: Sending again

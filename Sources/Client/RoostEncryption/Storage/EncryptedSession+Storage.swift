@@ -63,6 +63,7 @@ extension Draft: StoredValue {
         seed = try reader.read(PayloadSeed.self)
         turn = try ByteReader.require(Turn(rawValue: try reader.readByte()), "turn")
         if reader.left > 0 { posted?.latecomers = try reader.readList() }
+        if reader.left > 0 { posted?.leftOut = try reader.readList() }
     }
 
     func write(to writer: inout ByteWriter) {
@@ -84,7 +85,7 @@ extension Draft: StoredValue {
         guard let seed else { return }
         writer.write(seed)
         writer.write(turn.rawValue)
-        if let latecomers = posted?.latecomers, !latecomers.isEmpty { writer.writeList(latecomers) }
+        if let posted { writer.write(latecomers: posted.latecomers, leftOut: posted.leftOut) }
     }
 }
 
@@ -97,6 +98,7 @@ extension SentCopy: StoredValue {
         guard reader.left > 0 else { return }
         source = Source(draft: try reader.readUInt64(), seed: try reader.read(), storedAt: try reader.readWallTime())
         if reader.left > 0 { source?.latecomers = try reader.readList() }
+        if reader.left > 0 { source?.leftOut = try reader.readList() }
     }
 
     func write(to writer: inout ByteWriter) {
@@ -109,7 +111,15 @@ extension SentCopy: StoredValue {
         writer.writeFixed(source.draft)
         writer.write(source.seed)
         writer.writeNumber(source.storedAt)
-        if !source.latecomers.isEmpty { writer.writeList(source.latecomers) }
+        writer.write(latecomers: source.latecomers, leftOut: source.leftOut)
+    }
+}
+
+extension ByteWriter {
+    /// A record does not end with an empty list.
+    fileprivate mutating func write(latecomers: [Reader], leftOut: [UserName]) {
+        if !latecomers.isEmpty || !leftOut.isEmpty { writeList(latecomers) }
+        if !leftOut.isEmpty { writeList(leftOut) }
     }
 }
 

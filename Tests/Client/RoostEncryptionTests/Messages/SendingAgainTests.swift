@@ -127,14 +127,14 @@ import Testing
         #expect(session.repeatCount == 1 && session.keptMessages.contains { $0.content == .text("lost") })
     }
 
-    @Test(arguments: ["copy-with-latecomer", "draft-with-latecomer"])
-    func `the first formats with latecomers are read`(name: String) throws {
+    @Test(arguments: ["copy-with-latecomer", "draft-with-latecomer", "copy-with-left-out", "draft-with-left-out"])
+    func `the first formats with latecomers and with members who were left out are read`(name: String) throws {
         let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
         let sample = Array(try Data(contentsOf: tests.appending(path: "released/records/\(name)")))
         let isCopy = name.hasPrefix("copy")
         alice.records[isCopy ? .copy(MessageID(ofPayload: [])) : .draft(4)] = sample
         let session = try EncryptedSession(alice.records)
         let copies = session.keptMessages.map { SessionRecord.copy($0.id) }
-        #expect((isCopy ? copies : [.draft(4)]).contains { session.bytes(of: $0) == sample })
+        #expect((isCopy ? copies : [.draft(4), .draft(5)]).contains { session.bytes(of: $0) == sample })
     }
 }

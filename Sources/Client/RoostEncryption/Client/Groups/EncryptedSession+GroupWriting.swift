@@ -80,31 +80,27 @@ extension EncryptedSession {
     /// Fetches the chains and prekeys that a draft needs. Returns whether it has to wait for some.
     private mutating func awaitKeys(of members: [UserName], for draft: Draft, now: WallTime) -> Bool {
         var waits = false
-        for member in members where lacksKeys(of: member, for: draft, now: now) {
+        for member in memberKeys(now: now).lacking(members, for: draft) {
             guard awaitKeys(of: member, for: draft.id) else { continue }
-            // If the member's owners stay away, the group goes on, and the member asks for the message.
+            // If the member's owners stay away, the group goes on, and the member gets the message later.
             waits = waits || link.unanswered[member] ?? 0 < EncryptedSession.unansweredMax
         }
         return waits
     }
 
-    private func lacksKeys(of member: UserName, for draft: Draft, now: WallTime) -> Bool {
-        if hasNewKeys(member) { return true }
-        let chain = keys[member].chain
-        guard !chain.entries.isEmpty else { return link.refetchAt[member] == nil || link.unanswered[member] != nil }
-        return chain.readers.contains { device in
-            let reader = Reader(user: member, device: device.id)
-            return device.id != keys.own.device && (draft.renews || keys.lacksSession(with: reader, now: now))
-                && needsPrekey(of: reader, for: draft, now: now)
+    private func memberKeys(now: WallTime) -> MemberKeys {
+        MemberKeys(keys: keys, people: people, link: link, now: now)
+    }
+
+    /// Fetches the keys of members who were left out, and sends them what they lack. The backlog may delete a message.
+    mutating func sendToLeftOut(now: WallTime) {
+        guard link.maySendAgain, case let awaited = copies.leftOut(keys), !awaited.isEmpty else { return }
+        for (member, draft) in awaited.sorted(by: { $0.key < $1.key }) { _ = awaitKeys(of: member, for: draft) }
+        let busy: Set<Address> = Set(drafts.filter { $0.slots != nil }.map(\.to)).union(groupItems.keys)
+        for (copy, slots) in copies.takeDue(memberKeys(now: now), except: busy) {
+            write(.resent(copy.message, ifItFits: copy.content, to: copy.to), toGroup: copy.to, slots: slots)
         }
     }
-
-    /// The devices that may get keys. A member whose identity waits for the person gets none.
-    private func readers(in list: MemberList) -> [Reader] {
-        keys.readers(in: list).filter { people[$0.user]?.awaitsAgreement != true }
-    }
-
-    private func prekey(of reader: Reader) -> [UInt8]? { link.fetched[reader.user]?.prekeys[reader] }
 
     // MARK: Posting
 
@@ -121,11 +117,7 @@ extension EncryptedSession {
             refuse(draft)
             return true
         }
-        let holders = keys[draft.to]?.ownKey?.holders ?? []
-        let reachable = readers(in: list).filter {
-            holders.contains($0) || prekey(of: $0) != nil
-                || keys[$0.user].sessions(with: $0.device).toSend(now: now) != nil
-        }
+        let reachable: [Reader] = memberKeys(now: now).reachable(in: list)
         do throws(Refused) {
             let (missing, key) = try keys.prepareSenderKey(for: draft.to, readers: reachable, now: now, random: &random)
             for slots in PersonBody.batches(of: missing, slotsMax: slotsMax) {
@@ -136,7 +128,8 @@ extension EncryptedSession {
             }
             let sealed = try keys.seal(draft.content.bytes, toGroup: draft.to, seed: seed, random: &random)
             post(
-                sealed.body, sealed.id, of: draft, list, readers: list.members.map(Reader.anyDevice), seed: sealed.seed)
+                sealed.body, sealed.id, of: draft, list, readers: list.members.map(Reader.anyDevice), seed: sealed.seed,
+                leftOut: memberKeys(now: now).leftOut(of: draft, in: list))
             return true
         } catch {
             count(error.code)
@@ -174,12 +167,12 @@ extension EncryptedSession {
 
     private mutating func post(
         _ body: [UInt8], _ message: MessageID, of draft: Draft, _ list: MemberList, readers: [Reader],
-        seed: PayloadSeed? = nil
+        seed: PayloadSeed? = nil, leftOut: [UserName] = []
     ) {
         guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return }
         let view = keys.view(of: list)
         drafts[index].seed = seed
-        drafts[index].posted = Draft.Posted(message: message, readers: readers)
+        drafts[index].posted = Draft.Posted(message: message, readers: readers, leftOut: leftOut)
         changes.insert(.draft(draft.id))
         output.transaction.append(
             .post(

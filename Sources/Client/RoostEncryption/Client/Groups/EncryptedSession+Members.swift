@@ -110,7 +110,7 @@ extension EncryptedSession {
             drafts[index].add(readers)
             changes.insert(.draft(drafts[index].id))
         }
-        copies.add(readers) { $0.to == group && now.since($0.sentAt) < EncryptedSession.crossingTime }
+        copies.add(readers, to: group) { now.since($0.sentAt) < EncryptedSession.crossingTime }
     }
 
     // MARK: Lists of the server
