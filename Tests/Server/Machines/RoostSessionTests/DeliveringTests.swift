@@ -1,5 +1,6 @@
 import RoostCore
 import RoostFrames
+import RoostServerCore
 import RoostSession
 import Testing
 
