@@ -73,7 +73,8 @@ extension AccountTable {
 
     /// The waiting messages. Streams without any are only included if the sequencer asks for them. To know
     /// that a message is finished, the answer of one owner is enough, and a majority contains an owner that knows.
-    /// Lost numbers count as finished. Of the backlog, only the first number is reported.
+    /// Lost numbers count as finished. Of the backlog, only the first number is reported. The streams of a device
+    /// are in the order of sending.
     func waiting(for collect: ReplicaRequest.Collect, withUnlogged: Bool = false) -> [GatewayReply.Waiting] {
         var reported: [GatewayReply.Waiting] = []
         if let mailbox = self[collect.group]?.mailbox, let id = collect.group.group?.asDevice {
@@ -92,7 +93,12 @@ extension AccountTable {
                         numbers: stream.pending.filter { withUnlogged || $0.location != nil }.map(\.number)))
             }
         }
-        return reported.sorted { $0.key < $1.key }
+        func time(_ key: StreamKey) -> WallTime {
+            self[collect.group]?.mailbox.streams[key]?.pending.first?.sentAt ?? 0
+        }
+        return reported.sorted {
+            $0.key.device == $1.key.device ? (time($0.key), $0.key) < (time($1.key), $1.key) : $0.key < $1.key
+        }
     }
 
     /// The progress of all present members, according to the member list and the receipts known here. Members who

@@ -26,9 +26,12 @@ struct GroupPlan: Equatable, Sendable {
         var watermark: StreamNumber = 0
         /// The messages held above it, ascending. Owners that are behind may also report finished ones.
         var held: [Held] = []
+        /// How many streams of its device wait before it, at the owner that has the most.
+        var turn: Int = 0
 
         /// Merges the answer of the owner at this index.
-        mutating func merge(_ reported: GatewayReply.Waiting, place: Int) {
+        mutating func merge(_ reported: GatewayReply.Waiting, place: Int, turn: Int) {
+            self.turn = max(self.turn, turn)
             watermark = max(watermark, reported.watermark)
             var merged: [Held] = []
             merged.reserveCapacity(max(held.count, reported.numbers.count))
@@ -50,6 +53,7 @@ struct GroupPlan: Equatable, Sendable {
     private struct Stream {
         let key: StreamKey
         let author: Address
+        let turn: Int
         var numbers: [StreamNumber] = []
         /// Whether the next message is held by too few owners. If it is ever `sent`, that may have been before any
         /// change known by now. So no change may be placed ahead of it.
@@ -73,11 +77,10 @@ struct GroupPlan: Equatable, Sendable {
     init(
         order: GroupOrder, group: Group, waiting: [StreamKey: Waiting], asked: Set<StreamKey>, owners: Owners
     ) {
-        var left = waiting.keys.sorted().compactMap { key in
-            waiting[key].flatMap {
-                GroupPlan.stream(key, $0, order: order, isAsked: asked.contains(key), owners: owners)
-            }
+        var left = waiting.compactMap { key, stream in
+            GroupPlan.stream(key, stream, order: order, isAsked: asked.contains(key), owners: owners)
         }
+        left.sort { ($0.key.device, $0.turn, $0.key) < ($1.key.device, $1.turn, $1.key) }
         gapped = left.filter(\.hasGap).map(\.key)
         var version = order.version
         while true {
@@ -97,7 +100,7 @@ struct GroupPlan: Equatable, Sendable {
     ) -> Stream? {
         // The backlog's messages have their numbers.
         guard waiting.author.kind != .part else { return nil }
-        var stream = Stream(key: key, author: waiting.author)
+        var stream = Stream(key: key, author: waiting.author, turn: waiting.turn)
         var done = max(waiting.watermark, order.top(of: key))
         for held in waiting.held where held.number > done {
             guard held.number == done.next else {

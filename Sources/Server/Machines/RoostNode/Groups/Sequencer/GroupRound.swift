@@ -203,8 +203,11 @@ struct GroupRound: Sendable {
         switch (step, reply.kind) {
         case (.collecting, .collected(let reported)):
             guard let place = ring.owners(of: slot).firstIndex(of: peer) else { return }
+            var next: (device: DeviceID, turn: Int) = (0, 0)
             for stream in reported {
-                waiting[stream.key, default: .init(author: stream.author)].merge(stream, place: place)
+                let turn: Int = next.device == stream.key.device ? next.turn : 0
+                waiting[stream.key, default: .init(author: stream.author)].merge(stream, place: place, turn: turn)
+                if !stream.numbers.isEmpty { next = (stream.key.device, turn + 1) }
             }
             // The message that started the round may not have reached the other owners yet.
             if count(peer), hasOwnAnswer { plan(isLast: false, now: now, into: &actions) }
