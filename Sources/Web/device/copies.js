@@ -62,6 +62,10 @@ export function refuseCopy(state, id) {
 export function addReaders(state, group, added) {
     // A name that comes back may have another holder.
     for (const { id, to } of incomplete(state)) takeLeftOut(state, id, (user) => to === group && added.includes(user));
+    for (const { id, to, posted } of state.drafts.all) {
+        const leftOut = posted?.leftOut?.filter((user) => !added.includes(user));
+        if (posted && to === group) state.drafts.change(id, { posted: { ...posted, leftOut } });
+    }
     changeReaders(state, ({ to, readers, atMs }) =>
         (to === group && Math.abs(state.nowMs - atMs) < 10 * second ? [...readers, ...added] : readers));
 }
