@@ -6,6 +6,7 @@ import { ticks } from "../../history/ticks.js";
 import { t } from "../../languages/text.js";
 import { explain, reasonOf } from "../../wording/words.js";
 import { preview } from "../home/sentences.js";
+import { uploadsOf } from "../home/uploads.js";
 import { Tray } from "../media/tray.js";
 import { emojiPicker } from "./emoji.js";
 import { mentionPicker } from "./mentions.js";
@@ -264,7 +265,7 @@ export class Composer {
         this.#draw();
         try {
             if (isEdit) await this.#home.client.send({ ...draft, kind: "EDIT" });
-            else if (attached.length > 0) await this.#home.uploads.add(this.#chat, await taken, text, draft.about);
+            else if (attached.length > 0) await uploadsOf(this.#home).add(this.#chat, await taken, text, draft.about);
             else await this.#home.send(draft);
         } catch (error) {
             this.#field.value = text + this.#field.value;

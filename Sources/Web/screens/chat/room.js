@@ -8,6 +8,7 @@ import { agreeToErase } from "../details/chat-removal.js";
 import { compareSafetyNumber, drawHold, holdOf } from "../details/safety.js";
 import { isGroup } from "../home/home.js";
 import { preview, typingSentence } from "../home/sentences.js";
+import { uploadsOf } from "../home/uploads.js";
 import { joinAlbums } from "../media/albums.js";
 import { drawAlbum, drawFile, isTile } from "../media/attachments.js";
 import { Pane } from "../pane.js";
@@ -215,7 +216,7 @@ export class Room extends Pane {
         if (!this.#hasOlder) items.unshift({ key: "notice", type: "notice", ...this.#notice() });
         const typing = isGroup(this.name) ? "" : typingSentence(this.home, this.name, true);
         if (typing) items.push({ key: "typing", type: "typing", text: typing });
-        items.push(...this.home.uploads.itemsOf(this.name));
+        items.push(...uploadsOf(this.home).itemsOf(this.name));
         follow(this.#messages, joinAlbums(items, isTile), (item) => this.#drawItem(item));
         this.menu?.follow(this.#messages);
         if (wasAtEnd) this.#toEnd();
@@ -224,7 +225,7 @@ export class Room extends Pane {
     /** @param {import("./message.js").Item} item @returns {HTMLElement} */
     #drawItem(item) {
         if (item.type === "album") return drawAlbum(item, (part) => this.#drawItem(part));
-        if (item.type === "upload") return this.home.uploads.draw(item);
+        if (item.type === "upload") return uploadsOf(this.home).draw(item);
         return drawItem(item, (message) => drawFile(this.home, message));
     }
 

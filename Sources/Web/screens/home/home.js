@@ -1,4 +1,5 @@
 import { Api, Refusal } from "../../api/api.js";
+import { localStore } from "../../history/local-store.js";
 import { ticks } from "../../history/ticks.js";
 import { isBarred } from "../../history/writers.js";
 import { openClient } from "../../session/client.js";
@@ -8,7 +9,6 @@ import { DraftFiles } from "./draft-files.js";
 import { Notifier } from "./notifier.js";
 import { showPortraits } from "./portraits.js";
 import { restWhenFrozen } from "./resting.js";
-import { Uploads } from "./uploads.js";
 
 // The state of the page: everything that more than one part of it shows.
 
@@ -118,7 +118,8 @@ export class Home extends EventTarget {
         this.api = new Api(account.token);
         this.notifier = new Notifier(this);
         this.backups = new Backups(this);
-        this.uploads = new Uploads(this);
+        /** @type {import("./uploads.js").Uploads | undefined} It loads with a chat, or for a stored upload. */
+        this.uploads = undefined;
         this.draftFiles = new DraftFiles(this);
         this.#end = end;
         this.#setOnline(false);
@@ -139,14 +140,14 @@ export class Home extends EventTarget {
         for (const chat of chats) home.chats.set(chat.name, chat);
         showPortraits(home);
         home.client.greet();
-        void home.uploads.resume();
+        void home.#resumeUploads();
         return home;
     }
 
     close() {
         this.#closed.abort();
         clearTimeout(this.#awayTimer);
-        this.uploads.close();
+        this.uploads?.close();
         this.client.close();
     }
 
@@ -289,6 +290,11 @@ export class Home extends EventTarget {
     async setBlocked(name, isBlocked) {
         await this.api.request(isBlocked ? "PUT" : "DELETE", `blocks/${name}`);
         await this.#refreshBlocks();
+    }
+
+    async #resumeUploads() {
+        if ((await localStore("uploads").all()).length === 0) return;
+        await (await import("./uploads.js")).uploadsOf(this).resume();
     }
 
     async #refreshBlocks() {
@@ -456,7 +462,7 @@ export class Home extends EventTarget {
     /** Fetches what the connection does not bring by itself. */
     async #catchUp() {
         void this.notifier.subscribe();
-        void this.uploads.resume();
+        void this.#resumeUploads();
         try {
             const [me] = await Promise.all([
                 this.api.get("me"), this.client.compareUnread(), this.refreshRequests(), this.#refreshBlocks(),

@@ -43,6 +43,12 @@ function batchesOf(uploads) {
     return [...batches.values()];
 }
 
+/** @param {import("./home.js").Home} home @returns {Uploads} */
+export function uploadsOf(home) {
+    home.uploads ??= new Uploads(home);
+    return home.uploads;
+}
+
 /**
  * Sends files: those of a chat in order, and the messages of an album when the server has all of its files. An upload
  * continues after a lost connection and after a reload. Texts do not wait for it.
@@ -59,7 +65,6 @@ export class Uploads {
 
     /** Takes up what is stored, and what waits for the network. */
     async resume() {
-        if ((await store.all()).length === 0) return;
         const due = (await navigator.locks.request(addingLock, store.all)).filter((/** @type {Upload} */ { key }) =>
             !this.#attempts.has(key) || isPassing(this.#attempts.get(key)?.error));
         if (!this.#home.isClosed) for (const batch of batchesOf(due)) void this.#attempt(batch);
