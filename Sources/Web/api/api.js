@@ -21,7 +21,7 @@ export class Refusal extends Error {
 const routine = /^(keys|media|calls|me\/(prekey|backup))|\/(push|preview)$/;
 
 export class Api {
-    /** A request has changed the account, its devices or its groups. */
+    /** @type {(method: string, path: string) => void} A request has changed the account, its devices or its groups. */
     onChange = () => {};
     #token;
     #origin;
@@ -43,7 +43,7 @@ export class Api {
         const response = await this.send(method, path, { body: body && JSON.stringify(body), signal });
         // A proxy in between may answer with something else.
         const answer = response.status === 204 ? {} : await response.json().catch(() => ({}));
-        if (response.ok && method !== "GET" && !routine.test(path)) this.onChange();
+        if (response.ok && method !== "GET" && !routine.test(path)) this.onChange(method, path);
         if (response.ok) return answer;
         const { code = "UNAVAILABLE", text = "the server has not answered" } = answer.error ?? {};
         throw new Refusal(code, text, answer);

@@ -38,7 +38,7 @@ export async function admit(state, { id, to, turn, seed }, users, compare) {
     if (turn !== "again") return fits ? { seed } : {};
     const copy = state.copies.get(id);
     for (const user of copy ? formerMembers(state, copy) : []) {
-        if (state.mayRepeat(`left ${to} ${user}`, day)) state.tell(to, user, { event: "readerLeft" });
+        if (state.mayRepeat(`left ${to} ${user}`, Infinity)) state.tell(to, user, { event: "readerLeft" });
     }
     const readers = new Set(copy?.readers.filter((user) => !copy.latecomers?.includes(user)));
     return fits && users.every((user) => readers.has(user)) ? { seed } : refuseCopy(state, id);

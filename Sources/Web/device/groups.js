@@ -1,10 +1,10 @@
-import { formats, readBody } from "../encryption/body.js";
+import { formats, noteEnd, readBody, withNote } from "../encryption/body.js";
 import { fromBase64, utf8 } from "../encryption/bytes.js";
 import { changeMembers, enterGroup, withConfirmed } from "../encryption/members.js";
 import { addReaders } from "./copies.js";
 import { refuseDrafts, write } from "./drafts.js";
 import { fetchGroup, fetchLater, outdate } from "./fetching.js";
-import { codeOf, groupOf, isKnown, minute } from "./state.js";
+import { codeOf, day, groupOf, isKnown, minute } from "./state.js";
 
 // The member lists of groups, as this device derives them from the events.
 
@@ -16,6 +16,8 @@ import { codeOf, groupOf, isKnown, minute } from "./state.js";
 const returnedMax = 100;
 /** A restore raises the version to the seconds since 2020. Changes alone do not get this far. */
 const restoredVersionMin = 1e8;
+/** How long after a restore somebody's warning holds messages back. Any member can give a false one. */
+const warningMs = 7 * day;
 
 /** @param {unknown} name */
 const isName = (name) => typeof name === "string" && /^[a-z0-9._-]{1,64}$/.test(name);
@@ -260,9 +262,10 @@ async function takeRestored(state, name, { version, savedVersion, list, hasLink 
  * @param {State} state
  * @param {string} name
  * @param {string[]} users
+ * @param {number} [atMs] Of somebody's warning. A late one only names them.
  * @returns {string[]} Those who were not known as such.
  */
-function doubt(state, name, users) {
+function doubt(state, name, users, atMs = 0) {
     const { members: list, before } = groupOf(state, name) ?? {};
     if (!list || !before) return [];
     const leftAt = new Map(list.leftAt);
@@ -270,6 +273,10 @@ function doubt(state, name, users) {
         .filter((one) => one !== state.user && users.includes(one) && (leftAt.get(one) ?? 0) < list.since);
     if (added.length === 0) return [];
     for (const one of added) leftAt.set(one, list.since);
+    if (atMs > Date.UTC(2020, 0) + list.since * 1000 + warningMs) {
+        if (list.agreed) state.groups.change(name, { members: { ...list, leftAt } });
+        return added;
+    }
     const trusted = (list.agreed ? list.members : list.trusted).filter((one) => !added.includes(one));
     const members = { ...list, agreed: false, trusted, leftAt, returned: [...(list.returned ?? []), ...added] };
     state.groups.change(name, { members, before: { ...(list.agreed ? list : before), members: trusted } });
@@ -283,21 +290,24 @@ function warnOfReturns(state, to, savedVersion) {
         .filter((one) => (list.leftAt?.get(one) ?? 0) > savedVersion && !list.trusted.includes(one));
     if (!users?.length) return;
     doubt(state, to, users);
-    announce(state, to, users.slice(0, returnedMax));
+    // In the shape of a message for other devices, so clients up to release 0.7 count no failure.
+    const names = users.slice(0, returnedMax).join(" ");
+    const payload = utf8(names.padEnd(names.length - (names.length % 160) + 176));
+    announce(state, to, withNote(Uint8Array.of(formats.person, 0, ...payload), 0));
 }
 
-/** @param {State} state @param {string} to @param {string[]} returned Without any, the own devices have changed. */
-function announce(state, to, returned) {
+/** @param {State} state @param {string} to @param {Uint8Array} [json] A warning. Otherwise the own devices changed. */
+function announce(state, to, json = new Uint8Array()) {
     const id = state.takeId();
-    state.drafts.set(id, { id, to, json: utf8(returned.join(" ")), isAnnouncement: true });
+    state.drafts.set(id, { id, to, json, isAnnouncement: true });
 }
 
 /** @param {State} state @param {Incoming} incoming */
-export function takeAnnouncement(state, { to, body, place }) {
-    if (body.length === 1) return outdate(state, place.author);
+export function takeWarning(state, { to, body, place }) {
     const list = groupOf(state, to)?.members;
     if (!list?.members.includes(place.author) || list.since < restoredVersionMin) return undefined;
-    const members = doubt(state, to, new TextDecoder().decode(body.subarray(1)).split(" ", returnedMax));
+    const users = new TextDecoder().decode(body.slice(noteEnd)).split(" ", returnedMax);
+    const members = doubt(state, to, users, place.atMs);
     return members.length > 0 ? state.tell(to, state.user, { event: "returned", members }) : undefined;
 }
 
@@ -326,6 +336,6 @@ export async function announceDevices(state) {
     for (const [to, { announced, hasLeft }] of state.groups.entries) {
         if (hasLeft || announced === length) continue;
         state.groups.change(to, { announced: length });
-        announce(state, to, []);
+        announce(state, to);
     }
 }

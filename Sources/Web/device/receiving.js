@@ -1,14 +1,16 @@
-import { formats } from "../encryption/body.js";
+import { formats, noteOf } from "../encryption/body.js";
 import { toBase64 } from "../encryption/bytes.js";
 import { openMessage } from "../encryption/message.js";
+import { states } from "../encryption/report.js";
 import { placeOf } from "../history/entry.js";
+import { noteArrival, wasBlocked } from "./blocks.js";
 import { write } from "./drafts.js";
-import { fetchGroup, fetchKeys } from "./fetching.js";
+import { fetchGroup, fetchKeys, outdate } from "./fetching.js";
 import { takeLostIdentities } from "./going-back.js";
-import { neededForGroup, takeAnnouncement, takeEvent } from "./groups.js";
+import { neededForGroup, takeEvent, takeWarning } from "./groups.js";
 import { takeVerified } from "./keys.js";
 import { keepUnread, resend, showInstead, takeResent } from "./repair.js";
-import { idOf, takeReport } from "./reports.js";
+import { idOf, report, takeReport } from "./reports.js";
 import { openFromGroup, senderKeyOf, takeGroupKeys } from "./sender-keys.js";
 import { openSlot } from "./slots.js";
 import { codeOf, hour, isGroup, isKnown, queueOf, second } from "./state.js";
@@ -106,7 +108,13 @@ async function open(state, incoming) {
     if (place.author === state.user && device === state.own.device) {
         return void state.updates.push({ type: "returned", place });
     }
-    if (isGroup(to) && body[0] === formats.devices) return takeAnnouncement(state, incoming);
+    if (isGroup(to) && body[0] === formats.devices) return outdate(state, place.author);
+    if (isGroup(to) && noteOf(body) >= 0) return takeWarning(state, incoming);
+    if (wasBlocked(state, incoming)) {
+        const message = await idOf(incoming);
+        return message ? report(state, incoming, states.lost, message) : undefined;
+    }
+    if (!isGroup(to)) noteArrival(state, place);
     if (body[0] !== formats.person && body[0] !== formats.group) return showInstead(state, incoming, "unknown");
     let opened;
     try {
@@ -220,6 +228,7 @@ export async function preview(state, from, frames) {
     let contacts = await state.contactsOf(from);
     const messages = [];
     for (const incoming of frames.map((frame) => incomingOf(state, frame))) {
+        if (wasBlocked(state, incoming)) continue;
         try {
             const opened = await openMessage({ ...incoming, own, from, to: own.user, contacts, prekeys, nowMs });
             contacts = new Map([...contacts, ...opened.contacts]);

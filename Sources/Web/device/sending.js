@@ -1,4 +1,4 @@
-import { formats } from "../encryption/body.js";
+import { formats, withNote } from "../encryption/body.js";
 import { toBase64 } from "../encryption/bytes.js";
 import { isControl, lifetimeOf, readContent } from "../encryption/content.js";
 import { isRenewalDue } from "../encryption/sessions.js";
@@ -61,7 +61,7 @@ export async function sealDrafts(state, isPaused, post) {
         if (draft.isAnnouncement || draft.isReport) {
             state.drafts.change(draft.id, { posted: { message: "", readers: [] } });
             if (draft.isReport) awaitEcho(state, draft.to, draft.json);
-            const body = draft.isReport ? draft.json : Uint8Array.of(formats.devices, ...draft.json);
+            const body = draft.json.length > 0 ? draft.json : Uint8Array.of(formats.devices);
             post(draft, { body, kind: "CONTROL" });
             continue;
         }
@@ -81,7 +81,8 @@ export async function sealDrafts(state, isPaused, post) {
         state.drafts.change(draft.id, { posted: { message, readers: sealed.readers }, seed: sealed.seed });
         state.updates.push({ type: "progress", id: draft.id, fields: { message } });
         post(draft, {
-            body: sealed.body, seen: { own: (await state.chain(state.user)).entries.length, other: sealed.other },
+            body: isGroup(draft.to) ? sealed.body : withNote(sealed.body, state.copies.get(draft.id)?.storedAtMs),
+            seen: { own: (await state.chain(state.user)).entries.length, other: sealed.other },
             ...(isControl(content.type) ? { kind: "CONTROL" } : {}), ...(lifetimeS ? { lifetimeS } : {}),
         });
     }

@@ -32,7 +32,7 @@ export const inParts = (items, size) =>
  * @property {Reader[]} [only] Only these devices get it.
  * @property {number} [waitsUntilMs] How long it waits for their prekeys. Otherwise it is dropped without them.
  * @property {boolean} [renew] It begins new sessions.
- * @property {boolean} [isAnnouncement] It tells a group of changed devices, or of the returned members in `json`.
+ * @property {boolean} [isAnnouncement] It tells a group of changed devices, unless `json` is the body of a warning.
  * @property {boolean} [isReport] `json` is the body of a report, which is not encrypted.
  * @property {boolean} [isForgotten] It has left the history, so no copy is kept.
  * @property {number} [version] Of the member list that this device must know first.
@@ -106,6 +106,8 @@ export const inParts = (items, size) =>
 
 /** @typedef {import("../encryption/sender-key.js").SenderKey & { group: string, id: string }} GroupKey */
 
+/** @typedef {{ user: string, startMs: number, endMs?: number }} Block By the nodes' clock. */
+
 /**
  * This device's place in its account.
  *
@@ -121,6 +123,7 @@ export const inParts = (items, size) =>
  * @property {number} [lostSinceMs] The start of that loss.
  * @property {{ restoredAtMs: number, generation?: number }[]} [restores] Those of any region that it has followed.
  * @property {number} [changedAtMs] When this device last changed the account, its devices or its groups.
+ * @property {Block[]} [blocks] Those that this device has begun or ended.
  * @property {boolean} [knowsGroups] It has asked which groups the account was in before.
  * @property {number} clockMs How far the nodes' clock is ahead of this one.
  */

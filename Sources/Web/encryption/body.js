@@ -71,6 +71,24 @@ export function joinBody(slots, payload) {
     return join(u8(formats.person), u8(slots.length), ...slots, payload);
 }
 
+/** The end of a note: a first slot for device 0, which no account has. Clients of every release skip it. */
+export const noteEnd = 107;
+
+/** @param {Uint8Array} body @param {number} [atMs] The note is added if there is a time, and room for it. */
+export function withNote(body, atMs) {
+    if (atMs === undefined || body[1] >= slotsMax) return body;
+    const start = new Uint8Array(noteEnd);
+    start.set([body[0], body[1] + 1]);
+    start.set(u64(BigInt(atMs)), 11);
+    return join(start, body.slice(2));
+}
+
+/** @param {Uint8Array} body @returns {number} The time in its note; -1 without one. */
+export function noteOf(body) {
+    if (body[0] !== formats.person || body.length <= noteEnd || body.slice(2, 11).some(Boolean)) return -1;
+    return Number(new DataView(body.slice(11, 19).buffer).getBigUint64(0));
+}
+
 /**
  * A body to a group, of which the nodes give each member only its own slots and the payload.
  *

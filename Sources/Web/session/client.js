@@ -58,7 +58,7 @@ export async function openClient(options) {
             return lead({ account: { user, device, token }, database, api, node, share, term, socket, restores });
         },
     });
-    api.onChange = () => tabs.send({ hasChanged: true });
+    api.onChange = (method, path) => tabs.send({ hasChanged: true, method, path });
     const saved = (await database.trust()) ?? noTrust();
     setTimeout(() => {
         const events = early ?? [];

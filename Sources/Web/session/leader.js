@@ -1,4 +1,5 @@
 import { Refusal } from "../api/api.js";
+import { noteBlock } from "../device/blocks.js";
 import { Device } from "../device/device.js";
 import { forget } from "../device/repair.js";
 import { addToReport, readLimits } from "../device/reports.js";
@@ -152,7 +153,12 @@ export async function lead({ account, database, api, node, share, term, socket, 
             if (command.typing) connection.tell((s, nowMs) => s.type(command.typing, nowMs, command.isRecording));
             if (command.greet) share({ type: "status", isOnline: device.session.isOnline });
             if (command.hasChanged) {
-                connection.do(({ state }) => state.changeSelf({ changedAtMs: state.nowMs + state.self.clockMs }));
+                connection.do(({ state }) => {
+                    const changedAtMs = state.nowMs + state.self.clockMs;
+                    const [resource, user] = command.path.split("/");
+                    state.changeSelf({ changedAtMs });
+                    if (resource === "blocks") noteBlock(state, user, command.method === "PUT", changedAtMs);
+                });
             }
             if (command.hurry) connection.hurry();
         },

@@ -1,5 +1,6 @@
 // A device hears that the server may have lost its messages.
 
+import { noteBlock } from "../../../Sources/Web/device/blocks.js";
 import { addReaders } from "../../../Sources/Web/device/copies.js";
 import { forget } from "../../../Sources/Web/device/repair.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
@@ -71,6 +72,21 @@ scenario("sending again: the author hears once of a former member, also after tw
     await tell(alice, group, "later", bob);
     same(alice.events.filter((event) => event === "readerLeft").length, 1);
 }, { hasFaults: true });
+
+scenario("sending again: a reader refuses only what was sent during a block", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    for (const text of ["before", "during", "after"]) await tell(alice, bob.name, text, bob);
+    await rest(alice);
+    const [, during, after] = alice.device.state.copies.all;
+    await bob.connection.ask(({ state }) => {
+        noteBlock(state, alice.name, true, Number(during.storedAtMs));
+        noteBlock(state, alice.name, false, Number(after.storedAtMs));
+    });
+    await restore(alice);
+    await tell(alice, bob.name, "later", bob);
+    same(bob.texts.slice(3), ["before", "after", "later"]);
+    await until("she is told", () => alice.updates.some(({ ids }) => ids?.includes(during.message)));
+});
 
 scenario("sending again: a copy does not wait for the agreement to another identity", async () => {
     const [alice, bob] = await signUp("alice", "bob");

@@ -31,7 +31,7 @@ struct TrustQuestions {
             session?.hasGoneBack(name) == true
         else { return "\(notice)" }
         return "the server has gone back, and shows another identity of \(user): this may be the name's former holder"
-            + ", or an identity that was ended. Messages wait until you trust it"
+            + ", its next one, or an identity that was ended. Messages wait until you trust it"
     }
 
     /// Ends a question. Returns `false` if other keys wait by now, which the next answer is then about.

@@ -46,13 +46,18 @@ struct Restores {
             && !path.hasPrefix("/v1/media")
     }
 
-    func noteChange() throws { try history.setValue(try history.nodeTime, named: Restores.changeName) }
+    func noteChange(_ method: HTTPMethod, _ path: String) throws {
+        try history.setValue(try history.nodeTime, named: Restores.changeName)
+        guard path.hasPrefix("/v1/blocks/"), let user = path.split(separator: "/").last else { return }
+        try PastBlocks(history).note(String(user), isBlocked: method == .PUT)
+    }
 
     /// Call it before the machine gets the frame.
     func receive(_ welcome: ServerFrame.Welcome, _ machine: inout DeviceMachine?) throws {
         let own: Known = Known(LostTime(backupAt: welcome.backupAt, restoredAt: welcome.restoredAt, generation: 1))
         // Nodes of release 0.7 name only the own home.
         let named: [Known] = welcome.lostTimes.isEmpty ? [own] : welcome.lostTimes.map(Known.init)
+        machine?.blockedTimes = try PastBlocks(history).times()
         var hasLost: Bool = try sendAgain(after: named, &machine)
         if own.end > 0, try lostTime?.upperBound != own.end {
             try history.setValue(own.start...own.end, named: Restores.ownName)

@@ -60,7 +60,8 @@ extension DeviceMachine {
     /// Decrypts the first messages of a message request, with the sender's keys from entry 0 on. It changes nothing, so
     /// the messages open again when they are delivered.
     public func preview(_ messages: [ServerFrame.Message], keys: KeysAnswer) -> [EncryptedSession.Message] {
-        encryption.preview(messages.compactMap { Incoming($0, to: encryption.user) }, keys: keys, now: wall)
+        let all: [Incoming] = messages.compactMap { Incoming($0, to: encryption.user) }
+        return encryption.preview(all.filter { !wasBlocked($0) }, keys: keys, now: wall)
     }
 
     /// Fetches the chain of an account, for its safety number or its devices. It is there when

@@ -149,9 +149,17 @@ extension DeviceMachine {
             reports.echoes.echoed(incoming.body, in: incoming.place.to)
         } else if incoming.isControl, let report = Report(body: incoming.body) {
             take(report, from: incoming.place)
+        } else if wasBlocked(incoming) {
+            if !incoming.isControl, let id = incoming.id { report(id, at: incoming.place, as: .lost) }
         } else {
             perform(encryption.receive(incoming, now: wall, random: &random))
         }
+    }
+
+    /// Whether a message comes again after a restore, and the nodes had dropped it for a block.
+    func wasBlocked(_ incoming: Incoming) -> Bool {
+        guard !incoming.place.to.isGroup, let time = NoteSlot.time(in: incoming.body) else { return false }
+        return blockedTimes[incoming.place.from.text]?.contains { $0.contains(time) } == true
     }
 
     private mutating func takeEvent(_ message: ServerFrame.Message) {

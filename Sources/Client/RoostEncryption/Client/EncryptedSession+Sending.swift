@@ -159,12 +159,11 @@ extension EncryptedSession {
             if draft.isComposed { drafts[index].seed = sealed.seed }
             drafts[index].posted = Draft.Posted(message: sealed.id, readers: [other, user].map(Reader.anyDevice))
             changes.insert(.draft(draft.id))
-            output.transaction.append(
-                .post(
-                    Post(
-                        id: draft.id, message: sealed.id, to: draft.to, body: sealed.body, isControl: draft.isControl,
-                        lifetimeSeconds: draft.lifetimeSeconds, seenOwn: sealed.view.own, seenOther: sealed.view.other))
-            )
+            let body: [UInt8] = NoteSlot.adding(copies.copy(for: draft)?.source?.storedAt, to: sealed.body)
+            let post: Post = Post(
+                id: draft.id, message: sealed.id, to: draft.to, body: body, isControl: draft.isControl,
+                lifetimeSeconds: draft.lifetimeSeconds, seenOwn: sealed.view.own, seenOther: sealed.view.other)
+            output.transaction.append(.post(post))
             return true
         } catch {
             // Mostly nobody has a prekey yet. A message that nobody has typed is not worth waiting.

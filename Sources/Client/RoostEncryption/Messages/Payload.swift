@@ -34,6 +34,9 @@ public struct Payload: Equatable, Sendable {
         content = try reader.rest()
     }
 
+    /// The length of a payload with this many bytes before its padding.
+    static func length(for count: Int) -> Int { (count / step + 1) * step + tagBytes }
+
     /// Refuses bytes that cannot be a payload by their length.
     static func checkLength(_ sealed: [UInt8]) throws(Refused) {
         guard sealed.count >= step + tagBytes, sealed.count % step == tagBytes else {

@@ -94,8 +94,8 @@ export function drawHold(home, chat) {
             button(t("Compare"), () => compareSafetyNumber(home, chat), "btn main"));
         case "goneBack":
             return question(t("This may be another person"),
-                t("The server has gone back, and shows another identity of {name}. This may be the name's former "
-                + "holder, or an identity that was ended. Call or meet, and compare your safety number. Until you "
+                t("The server has gone back, and shows another identity of {name}. This may be the name's former or "
+                + "next holder, or an identity that was ended. Call or meet, and compare your safety number. Until you "
                 + "decide, messages wait and groups leave {name} out.", { name }),
             button(t("Compare"), () => compareSafetyNumber(home, chat), "btn main"));
         case "forked":

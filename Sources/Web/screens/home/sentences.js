@@ -89,8 +89,8 @@ function eventSentence(home, { chat, author, note, event = { event: note }, atMs
                 "{count} messages were lost on the server");
         case "newIdentity": {
             if (event.hasGoneBack) {
-                return t("The server has gone back: {name} may be the name's former holder, or an identity that was "
-                    + "ended", { name });
+                return t("The server has gone back: {name} may be the name's former or next holder, or an identity "
+                    + "that was ended", { name });
             }
             const { releasedAtMs } = home.known.get(author) ?? {};
             return releasedAtMs < atMs

@@ -12,11 +12,19 @@ import Testing
 
     private var group: Address { server.address }
 
+    /// The version of a restore at the start of the server's clock.
+    private let today: GroupVersion = 222_163_200
+
     init() throws {
         alice = try server.logIn("alice")
         bob = try server.logIn("bob")
         eve = try server.logIn("eve")
         try server.createGroup(by: alice)
+    }
+
+    private func warning(of name: String) -> [UInt8] {
+        let slot = [UInt8](repeating: 0, count: 105)
+        return [[1, 1], slot, Array(name.utf8), [UInt8](repeating: 0x20, count: 176 - name.count)].flatMap(\.self)
     }
 
     private func agree(on device: HostileServer.Device) throws {
@@ -36,10 +44,10 @@ import Testing
         }
         let saved = server.group
         try server.edit(.leave, by: eve, hiddenFrom: alice)
-        try server.restore(saved, at: 200_001_000)
+        try server.restore(saved, at: today)
         let warning = try #require(bob.posts.last).body
-        #expect(warning == [3] + "eve".utf8 && alice.wasTold(.membersReturned(group, [eve.user])))
-        try server.restore(server.group, at: 200_002_000)
+        #expect(warning == self.warning(of: "eve") && alice.wasTold(.membersReturned(group, [eve.user])))
+        try server.restore(server.group, at: 222_164_200)
         try server.restart(bob)
         try server.send(.text("first"), from: alice, to: group)
         try server.send(secret, from: bob, to: group)
@@ -59,13 +67,23 @@ import Testing
         try server.edit(.add([Address(bob.user)]), by: alice, server.signature(of: alice, adding: bob))
         try server.edit(.leave, by: bob)
         try server.edit(.add([Address(bob.user)]), by: alice, server.signature(of: alice, adding: bob))
-        let warning: [UInt8] = [3] + "alice".utf8
+        let warning: [UInt8] = warning(of: "alice")
         try server.deliver(warning, isControl: true, from: alice, to: group, on: bob)
-        try server.restore(server.group, at: 200_001_000)
+        try server.restore(server.group, at: today)
         try server.deliver(warning, isControl: true, from: eve, to: group, on: bob)
         #expect(!bob.wasTold(.membersReturned(group, [alice.user])))
         try server.deliver(warning, isControl: true, from: alice, to: group, on: bob)
         #expect(bob.wasTold(.membersReturned(group, [alice.user])))
+    }
+
+    @Test(arguments: [6, 8] as [UInt64])
+    func `a warning holds messages only in the week after a restore`(days: UInt64) throws {
+        try server.edit(.add([Address(bob.user)]), by: alice, server.signature(of: alice, adding: bob))
+        try server.restore(server.group, at: GroupVersion(clamping: 222_163_200 - days * 86_400))
+        try server.deliver(warning(of: "alice"), isControl: true, from: alice, to: group, on: bob)
+        try server.send(secret, from: bob, to: group)
+        #expect(bob.wasTold(.membersReturned(group, [alice.user])))
+        #expect(alice.shown.isEmpty == (days == 6))
     }
 
     @Test func `only the person lets in whom an unknown device has added to a list of one`() throws {

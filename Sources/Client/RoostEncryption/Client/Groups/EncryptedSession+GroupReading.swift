@@ -18,7 +18,7 @@ extension EncryptedSession {
             return expectNewKeys(of: incoming.place.from)
         }
         do throws(Refused) {
-            if incoming.body.first == PersonBody.format {
+            if incoming.body.first == PersonBody.format, ReturnWarning(body: incoming.body) == nil {
                 guard try PersonBody(incoming.body).slots.contains(where: { $0.device == keys.own.device }) else {
                     return
                 }
@@ -78,7 +78,7 @@ extension EncryptedSession {
                 return false
             }
             if let warning = ReturnWarning(body: incoming.body) {
-                take(warning, from: incoming.place.from, in: item.group)
+                take(warning, at: incoming.place)
             } else if incoming.body.first == PersonBody.format {
                 openSlot(incoming, now: now)
             } else {

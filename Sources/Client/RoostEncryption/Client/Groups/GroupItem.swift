@@ -34,7 +34,8 @@ struct GroupItem: Equatable, Sendable {
     var author: Reader? {
         switch kind {
         case .news(let news): news.signature.map { Reader(user: news.author, device: $0.device) }
-        case .message(let incoming): incoming.body.first == PersonBody.format ? incoming.writer : nil
+        case .message(let incoming):
+            incoming.body.first == PersonBody.format && !concernsMembers ? incoming.writer : nil
         }
     }
 }
