@@ -15,6 +15,7 @@ try {
     await import("./device/lost-changes.test.js");
     await import("./device/going-back.test.js");
     await import("./device/sending-again.test.js");
+    await import("./device/settings.test.js");
     await import("./device/swift.test.js");
     await import("./device/crashes.test.js");
     const { passed, failed } = await runTests(console.log, process.argv[3]);

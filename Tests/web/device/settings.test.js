@@ -1,0 +1,32 @@
+// A device goes on with the sample of its settings.
+
+import { readFileSync } from "node:fs";
+import { wasBlocked } from "../../../Sources/Web/device/blocks.js";
+import { incomingOf } from "../../../Sources/Web/device/receiving.js";
+import { withNote } from "../../../Sources/Web/encryption/body.js";
+import { followRestore } from "../../../Sources/Web/session/restores.js";
+import { same } from "../suite.js";
+import { scenario, signUp } from "./world.js";
+
+scenario("settings: those of a restore and a block open", async () => {
+    const sample = JSON.parse(`${readFileSync("Tests/released/records/browser-settings")}`);
+    const [mira] = await signUp("mira");
+    await mira.close();
+    Object.assign(mira.records.get("self"), sample);
+    await mira.start();
+    await mira.commands.catchUp();
+    same([mira.trust.isRestoreNew, mira.trust.lostSinceMs], [true, sample.lostSinceMs]);
+
+    const { state } = mira.device;
+    const [{ user: from, startMs, endMs }] = sample.blocks;
+    const isRefused = (/** @type {number} */ atMs) =>
+        wasBlocked(state, incomingOf(state, { from, body: withNote(Uint8Array.of(1, 1, 1), atMs) }));
+    same([startMs - 1, startMs, endMs].map(isRefused), [false, true, false]);
+
+    // This backup has her last change.
+    await mira.commands.knowRestore();
+    const history = { async *everyEntry() {}, chats: async () => [] };
+    const time = { backupAtMs: sample.changedAtMs + 1, restoredAtMs: sample.changedAtMs + 2, generation: 2 };
+    await mira.connection.ask((device) => followRestore(device, history, time, true));
+    same([state.self.isRestoreNew, state.self.restores?.slice(0, -1)], [false, sample.restores]);
+});
