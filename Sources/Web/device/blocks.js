@@ -14,8 +14,9 @@ const blocksOf = (state, user) => (state.self.blocks ?? []).filter((block) => bl
 export function noteBlock(state, user, isBlocked, atMs) {
     const last = blocksOf(state, user).at(-1);
     const open = last?.endMs ? undefined : last;
-    // The start of another device's block is unknown.
-    const startMs = open?.startMs ?? (isBlocked ? atMs : (last?.endMs ?? 0));
+    // An end without a known start counts for nothing: there may have been no block.
+    if (!open && !isBlocked) return;
+    const startMs = open?.startMs ?? atMs;
     const blocks = (state.self.blocks ?? []).filter((block) => block !== open);
     state.changeSelf({ blocks: [...blocks, { user, startMs, endMs: isBlocked ? undefined : atMs }].slice(-blocksMax) });
 }

@@ -125,7 +125,7 @@ export const inParts = (items, size) =>
  * @property {number} [lostSinceMs] The start of that loss.
  * @property {{ restoredAtMs: number, generation?: number }[]} [restores] Those of any region that it has followed.
  * @property {number} [changedAtMs] When this device last changed the account, its devices or its groups.
- * @property {Block[]} [blocks] Those that this device has begun or ended.
+ * @property {Block[]} [blocks] Those that this device has begun.
  * @property {boolean} [knowsGroups] It has asked which groups the account was in before.
  * @property {number} clockMs How far the nodes' clock is ahead of this one.
  */

@@ -135,7 +135,8 @@ def test_work_that_ends_after_a_logout(world):
         void home.client.entry("AAAA");
         void home.client.chats();
         home.draftFiles.keep(chat, files);
-        await home.uploads.add(chat, files, "").catch(() => {});
+        const { uploadsOf } = await import("/screens/home/uploads.js");
+        await uploadsOf(home).add(chat, files, "").catch(() => {});
     }""", jonas.name)
     same(mira.page.evaluate("""async (chat) => {
         const { localStore, preferences } = await import("/history/local-store.js");

@@ -79,6 +79,8 @@ scenario("sending again: a reader refuses only what was sent during a block", as
     await rest(alice);
     const [, during, after] = alice.device.state.copies.all;
     await bob.connection.ask(({ state }) => {
+        // This ends no block.
+        noteBlock(state, alice.name, false, Number(during.storedAtMs));
         noteBlock(state, alice.name, true, Number(during.storedAtMs));
         noteBlock(state, alice.name, false, Number(after.storedAtMs));
     });

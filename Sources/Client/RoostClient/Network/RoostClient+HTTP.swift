@@ -32,7 +32,9 @@ extension RoostClient {
         // An answer that comes after logging out must not reach the emptied database.
         guard login.owner != nil else { throw .notLoggedIn }
         guard answer.isSuccess else { throw Failure(answer) }
-        if Restores.isChange(method, path) { backgroundStep { try Restores($0.history).noteChange(method, path) } }
+        if Restores.isChange(method, path) {
+            backgroundStep { try Restores($0.history).noteChange(method, path, &machine) }
+        }
         return answer.body
     }
 

@@ -30,16 +30,15 @@ struct PastBlocks {
         }
     }
 
+    /// An end without a known start counts for nothing: there may have been no block.
     func note(_ user: String, isBlocked: Bool) throws {
         var blocks: [Block] = try all()
         let now: Int64 = try history.nodeTime
         let last: Int? = blocks.lastIndex { $0.user == user }
         if let last, blocks[last].end == nil {
             if !isBlocked { blocks[last].end = now }
-        } else {
-            // The start of another device's block is unknown.
-            let start: Int64 = isBlocked ? now : last.flatMap { blocks[$0].end } ?? 0
-            blocks.append(Block(user: user, start: start, end: isBlocked ? nil : now))
+        } else if isBlocked {
+            blocks.append(Block(user: user, start: now, end: nil))
         }
         try history.setValue(Array(blocks.suffix(PastBlocks.countMax)), named: PastBlocks.name)
     }

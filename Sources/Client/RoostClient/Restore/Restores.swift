@@ -46,10 +46,11 @@ struct Restores {
             && !path.hasPrefix("/v1/media")
     }
 
-    func noteChange(_ method: HTTPMethod, _ path: String) throws {
+    func noteChange(_ method: HTTPMethod, _ path: String, _ machine: inout DeviceMachine?) throws {
         try history.setValue(try history.nodeTime, named: Restores.changeName)
         guard path.hasPrefix("/v1/blocks/"), let user = path.split(separator: "/").last else { return }
         try PastBlocks(history).note(String(user), isBlocked: method == .PUT)
+        machine?.blockedTimes = try PastBlocks(history).times()
     }
 
     /// Call it before the machine gets the frame.

@@ -294,7 +294,9 @@ export class Home extends EventTarget {
 
     async #resumeUploads() {
         if ((await localStore("uploads").all()).length === 0) return;
-        await (await import("./uploads.js")).uploadsOf(this).resume();
+        // They stay stored if the code does not load.
+        const code = await import("./uploads.js").catch(() => undefined);
+        await code?.uploadsOf(this).resume();
     }
 
     async #refreshBlocks() {
