@@ -4,7 +4,7 @@ import { changeMembers, enterGroup, withConfirmed } from "../encryption/members.
 import { addReaders } from "./copies.js";
 import { refuseDrafts, write } from "./drafts.js";
 import { fetchGroup, fetchLater, outdate } from "./fetching.js";
-import { codeOf, day, groupOf, isKnown, minute } from "./state.js";
+import { codeOf, groupOf, isKnown, minute } from "./state.js";
 
 // The member lists of groups, as this device derives them from the events.
 
@@ -16,8 +16,6 @@ import { codeOf, day, groupOf, isKnown, minute } from "./state.js";
 const returnedMax = 100;
 /** A restore raises the version to the seconds since 2020. Changes alone do not get this far. */
 const restoredVersionMin = 1e8;
-/** How long after a restore somebody's warning holds messages back. Any member can give a false one. */
-const warningMs = 7 * day;
 
 /** @param {unknown} name */
 const isName = (name) => typeof name === "string" && /^[a-z0-9._-]{1,64}$/.test(name);
@@ -262,10 +260,9 @@ async function takeRestored(state, name, { version, savedVersion, list, hasLink 
  * @param {State} state
  * @param {string} name
  * @param {string[]} users
- * @param {number} [atMs] Of somebody's warning. A late one only names them.
  * @returns {string[]} Those who were not known as such.
  */
-function doubt(state, name, users, atMs = 0) {
+function doubt(state, name, users) {
     const { members: list, before } = groupOf(state, name) ?? {};
     if (!list || !before) return [];
     const leftAt = new Map(list.leftAt);
@@ -273,10 +270,6 @@ function doubt(state, name, users, atMs = 0) {
         .filter((one) => one !== state.user && users.includes(one) && (leftAt.get(one) ?? 0) < list.since);
     if (added.length === 0) return [];
     for (const one of added) leftAt.set(one, list.since);
-    if (atMs > Date.UTC(2020, 0) + list.since * 1000 + warningMs) {
-        if (list.agreed) state.groups.change(name, { members: { ...list, leftAt } });
-        return added;
-    }
     const trusted = (list.agreed ? list.members : list.trusted).filter((one) => !added.includes(one));
     const members = { ...list, agreed: false, trusted, leftAt, returned: [...(list.returned ?? []), ...added] };
     state.groups.change(name, { members, before: { ...(list.agreed ? list : before), members: trusted } });
@@ -307,7 +300,7 @@ export function takeWarning(state, { to, body, place }) {
     const list = groupOf(state, to)?.members;
     if (!list?.members.includes(place.author) || list.since < restoredVersionMin) return undefined;
     const users = new TextDecoder().decode(body.slice(noteEnd)).split(" ", returnedMax);
-    const members = doubt(state, to, users, place.atMs);
+    const members = doubt(state, to, users);
     return members.length > 0 ? state.tell(to, state.user, { event: "returned", members }) : undefined;
 }
 

@@ -1,7 +1,6 @@
 // Member lists whose changes the server has lost, or whose signers are gone.
 
 import { receive } from "../../../Sources/Web/device/receiving.js";
-import { day } from "../../../Sources/Web/device/state.js";
 import { withNote } from "../../../Sources/Web/encryption/body.js";
 import { utf8 } from "../../../Sources/Web/encryption/bytes.js";
 import { password } from "../person.js";
@@ -43,7 +42,7 @@ for (const hasLink of [false, true]) {
     });
 }
 
-scenario("lost changes: a warning holds messages only from a member, and in the week after a restore", async () => {
+scenario("lost changes: a warning holds messages only from a member, and after a restore", async () => {
     const people = await signUp("alice", "bob", "eve");
     const [alice, bob, eve] = people;
     const { group } = await alice.commands.createGroup("hens", [bob.name, eve.name]);
@@ -52,21 +51,20 @@ scenario("lost changes: a warning holds messages only from a member, and in the 
     /** @param {number} version */
     const restore = (version) =>
         give(bob, group, { event: "restored", by: alice.name, list: people.map(({ name }) => name), version });
-    /** @param {string} author @param {string} name @param {number} sentAtMs */
-    const warn = async (author, name, sentAtMs) => {
+    /** @param {string} author @param {string} name */
+    const warn = async (author, name) => {
         const body = withNote(Uint8Array.of(1, 0, ...utf8(name.padEnd(176))), 0);
-        const frame = { from: group, origin: { author, to: group }, kind: "CONTROL", body, sentAtMs };
+        const frame = { from: group, origin: { author, to: group }, kind: "CONTROL", body, sentAtMs: Date.now() };
         await bob.connection.ask(({ state }) => receive(state, frame));
         await bob.skip(1);
         return [bob.events.filter((event) => event === "returned").length, bob.trust.held.has(group)];
     };
     await restore(10);
-    same(await warn(eve.name, alice.name, Date.UTC(2020, 0)), [0, false], "no restore leads to this version");
+    same(await warn(eve.name, alice.name), [0, false], "no restore leads to this version");
     await restore(versionNow());
-    same(await warn("stranger", alice.name, Date.now()), [0, false], "from a stranger");
-    same(await warn(eve.name, bob.name, Date.now()), [0, false], "about himself");
-    for (const days of [8, 9]) same(await warn(eve.name, alice.name, Date.now() + days * day), [1, false], "late");
-    same(await warn(alice.name, eve.name, Date.now() + 6 * day), [2, true], "in time");
+    same(await warn("stranger", alice.name), [0, false], "from a stranger");
+    same(await warn(eve.name, bob.name), [0, false], "about himself");
+    for (const turn of ["first", "again"]) same(await warn(eve.name, alice.name), [1, true], turn);
 });
 
 scenario("lost changes: a new device asks about the members whom a lost one has added", async () => {

@@ -116,9 +116,6 @@ public struct MemberList: Equatable, Sendable {
 
     /// A restore raises the version to the seconds since 2020. Changes alone do not get this far.
     private static let restoredVersionMin: UInt32 = 100_000_000
-    private static let versionEpoch: WallTime = 1_577_836_800_000
-    /// How long after a restore somebody's warning holds messages back. Any member can give a false one.
-    private static let warningTime: TimeSpan = .days(7)
 
     /// Whether somebody's warning counts. It holds messages back, so nobody may give one without a restore.
     func heedsWarning(of author: UserName) -> Bool {
@@ -137,15 +134,9 @@ public struct MemberList: Equatable, Sendable {
     }
 
     /// Counts members as ``returned``, each at most once, so that the person's answer lasts. Returns the new ones.
-    /// A late warning only names them.
-    mutating func doubt(_ users: [UserName], warnedAt: WallTime?) -> [UserName] {
+    mutating func doubt(_ users: [UserName]) -> [UserName] {
         let new: [UserName] = members.filter { departures[$0] < firstVersion && users.contains($0) }
         guard !new.isEmpty else { return [] }
-        let restoredAt: WallTime = MemberList.versionEpoch + .seconds(UInt64(firstVersion))
-        if let warnedAt, warnedAt > restoredAt + MemberList.warningTime {
-            if isAgreed { departures.note(new, at: firstVersion) }
-            return new
-        }
         trusted = (isAgreed ? members : trusted).filter { !new.contains($0) }
         isAgreed = false
         departures.note(new, at: firstVersion)

@@ -76,16 +76,6 @@ import Testing
         #expect(bob.wasTold(.membersReturned(group, [alice.user])))
     }
 
-    @Test(arguments: [6, 8] as [UInt64])
-    func `a warning holds messages only in the week after a restore`(days: UInt64) throws {
-        try server.edit(.add([Address(bob.user)]), by: alice, server.signature(of: alice, adding: bob))
-        try server.restore(server.group, at: GroupVersion(clamping: 222_163_200 - days * 86_400))
-        try server.deliver(warning(of: "alice"), isControl: true, from: alice, to: group, on: bob)
-        try server.send(secret, from: bob, to: group)
-        #expect(bob.wasTold(.membersReturned(group, [alice.user])))
-        #expect(alice.shown.isEmpty == (days == 6))
-    }
-
     @Test func `only the person lets in whom an unknown device has added to a list of one`() throws {
         for new in [bob, eve] {
             let signature = GroupSignature(

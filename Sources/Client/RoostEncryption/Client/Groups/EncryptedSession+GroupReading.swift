@@ -78,7 +78,7 @@ extension EncryptedSession {
                 return false
             }
             if let warning = ReturnWarning(body: incoming.body) {
-                take(warning, at: incoming.place)
+                take(warning, from: incoming.place.from, in: item.group)
             } else if incoming.body.first == PersonBody.format {
                 openSlot(incoming, now: now)
             } else {

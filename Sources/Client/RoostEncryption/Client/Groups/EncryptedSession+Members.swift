@@ -83,10 +83,10 @@ extension EncryptedSession {
     }
 
     /// Stops writing to a group whose list may have removed people again. Returns those who were not known as such.
-    private mutating func doubt(_ users: [UserName], in group: Address, warnedAt: WallTime? = nil) -> [UserName] {
+    private mutating func doubt(_ users: [UserName], in group: Address) -> [UserName] {
         guard var list = keys.members(of: group), keys[group]?.followsAgreedList == true else { return [] }
-        let new: [UserName] = list.doubt(users.filter { $0 != user }, warnedAt: warnedAt)
-        if !list.isAgreed, keys[group]?.members.isAgreed == true { tell(.membersUnconfirmed(group)) }
+        let new: [UserName] = list.doubt(users.filter { $0 != user })
+        if !new.isEmpty, keys[group]?.members.isAgreed == true { tell(.membersUnconfirmed(group)) }
         keys[group]?.members = list
         return new
     }
@@ -97,10 +97,10 @@ extension EncryptedSession {
         _ = appendControl(ReturnWarning(users).body, to: group, slots: [], renews: false)
     }
 
-    mutating func take(_ warning: ReturnWarning, at place: Incoming.Place) {
-        guard keys.members(of: place.to)?.heedsWarning(of: place.from) == true else { return }
-        let new: [UserName] = doubt(warning.users, in: place.to, warnedAt: place.sentAt)
-        if !new.isEmpty { tell(.membersReturned(place.to, new)) }
+    mutating func take(_ warning: ReturnWarning, from author: UserName, in group: Address) {
+        guard keys.members(of: group)?.heedsWarning(of: author) == true else { return }
+        let new: [UserName] = doubt(warning.users, in: group)
+        if !new.isEmpty { tell(.membersReturned(group, new)) }
     }
 
     private mutating func welcome(_ added: [UserName], to group: Address, now: WallTime) {
