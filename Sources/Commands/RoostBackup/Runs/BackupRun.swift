@@ -91,7 +91,7 @@ public struct BackupRun: Sendable {
             previous: catalog.newest?.time ?? 0)
         new.notes?.setback = setback
         new.notes?.lastChange = try await saved?.end()
-        let (index, recheckedBytes): (BackupIndex, Int) = try await save(new, in: archive, saved, &catalog)
+        let (index, recheckedBytes): (BackupIndex, Int) = try await save(new, in: archive, &catalog)
         catalog.add(index)
         var pruning = PruneRun(target, asking: cluster, observer: observer)
         (pruning.change, pruning.changes, pruning.readsNewest) = (change, changes, false)
@@ -149,12 +149,12 @@ public struct BackupRun: Sendable {
 
     /// Saves first, because a target may limit downloads. After damage it saves once more, without the damaged packs.
     private func save(
-        _ new: BackupIndex, in archive: BackupArchive, _ saved: ChangeArchive?, _ catalog: inout BackupCatalog
+        _ new: BackupIndex, in archive: BackupArchive, _ catalog: inout BackupCatalog
     ) async throws -> (index: BackupIndex, recheckedBytes: Int) {
         var base: [Pack] = self.base(for: new, after: catalog)
         let count: Int = PackUpkeep.rechecked(of: base, bytes: recheckBytes)
         for place in 0..<count { base[place].checkedAt = new.time }
-        var writer = BackupWriter(new, run: self, archive: archive, saved: saved)
+        var writer = BackupWriter(new, run: self, archive: archive)
         if files != nil { writer.vanished = try await VanishedFiles(before: new, on: base, in: archive, catalog) }
         let index: BackupIndex
         do {
@@ -174,7 +174,7 @@ public struct BackupRun: Sendable {
         var again: BackupIndex = new
         again.notes?.setback = index.notes?.setback
         let whole: [Pack] = index.packs.filter { reading.damaged[$0.name] == nil }
-        return (try await saveAgain(again, on: whole, saved), reading.bytes)
+        return (try await saveAgain(again, on: whole), reading.bytes)
     }
 
     private func recheck(_ packs: [Pack], in archive: BackupArchive) async -> PackReading {
@@ -189,10 +189,9 @@ public struct BackupRun: Sendable {
     }
 
     /// After a failure the first save stays. Only the target knows which of the two it has then.
-    private func saveAgain(_ new: BackupIndex, on packs: [Pack], _ saved: ChangeArchive?) async throws -> BackupIndex {
+    private func saveAgain(_ new: BackupIndex, on packs: [Pack]) async throws -> BackupIndex {
         do {
-            var writer = BackupWriter(
-                new, run: self, archive: try await BackupArchive(target, keys: keys), saved: saved)
+            var writer = BackupWriter(new, run: self, archive: try await BackupArchive(target, keys: keys))
             return try await writer.write(on: packs)
         } catch {
             observer.warn("The run could not replace the damaged data. The next one tries again. \(error)")

@@ -9,7 +9,6 @@ struct BackupWriter {
 
     private let run: BackupRun
     private let archive: BackupArchive
-    private let saved: ChangeArchive?
     private var index: BackupIndex
     private var pacer: Pacer
     /// The packs of the last backup, with the entries that this one has kept so far.
@@ -20,11 +19,10 @@ struct BackupWriter {
     private var known: SlotSweep.Entries = [:]
     private var fetchedBytes = 0
 
-    init(_ index: BackupIndex, run: BackupRun, archive: BackupArchive, saved: ChangeArchive?) {
+    init(_ index: BackupIndex, run: BackupRun, archive: BackupArchive) {
         self.index = index
         self.run = run
         self.archive = archive
-        self.saved = saved
         pacer = Pacer(percent: run.pacePercent)
         builders = [PackBuilder(key: index.key), PackBuilder(key: index.key)]
     }
@@ -68,8 +66,10 @@ struct BackupWriter {
 
     /// Later searches end at a stamp. So it first looks for a setback that has happened during the run.
     private mutating func stamp() async throws {
-        guard let search = run.search, let saved else { return }
+        guard let search = run.search, let changes = run.changes else { return }
         if index.newSetback == nil {
+            // An older copy lacks the newest pieces, which a follower has added since the first listing.
+            let saved = try await ChangeArchive(changes, keys: run.keys)
             let verdict: SetbackSearch.Verdict = try await search.record(before: index.number, in: archive, saved)
             index.notes?.setback = verdict.setback
             guard verdict.failure == nil else { return }

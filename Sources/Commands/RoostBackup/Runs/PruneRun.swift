@@ -156,8 +156,9 @@ public struct PruneRun: Sendable {
         var plan: Plan = try await plan(retention, catalog, archive, saved)
         let isDue: Bool = !plan.isEmpty || only == nil && !strays.names.isEmpty
         var hold: Hold? = isDue || !archive.unindexed.isEmpty ? await hold(catalog, in: archive, saved) : nil
-        // A killed run's lock is only a hint, which is not enough during a loss.
-        let dropsUnindexed: Bool = cluster == nil ? only == nil : wasKilled && hold != .openLoss
+        var dropsUnindexed: Bool = cluster == nil ? only == nil : wasKilled && !archive.unindexed.isEmpty
+        // A killed run's lock is only a hint, which is not enough during a loss. Another hold may hide that loss.
+        if dropsUnindexed, case .open? = await cluster?.losses() { dropsUnindexed = false }
         if cluster != nil, !archive.unindexed.isEmpty, !dropsUnindexed {
             hold = .unindexed
         } else if !isDue {
