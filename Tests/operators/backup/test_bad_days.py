@@ -443,6 +443,15 @@ def test_an_older_copy_of_the_target_is_reported_by_one_run(operator):
     assert operator.problems() == {}
 
 
+def test_disks_that_take_turns_at_one_path_leave_no_problem(operator, tmp_path):
+    for disk in [tmp_path / "one", tmp_path / "other"] * 2:
+        if disk.exists():
+            disk.rename(operator.target)
+        saved = operator.save()
+        operator.target.rename(disk)
+    assert "unless disks take turns" in str(saved["warnings"]) and operator.problems() == {}
+
+
 def test_a_run_that_fails_after_its_stamp_is_no_lost_backup(operator, tmp_path):
     with MemoryS3(tmp_path) as bucket:
         save = ["backup", *bucket.target, "--pace", 100]

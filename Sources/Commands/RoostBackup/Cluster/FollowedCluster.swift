@@ -42,6 +42,8 @@ public protocol FollowedCluster: Sendable {
     func findStamp(_ number: Int, at time: WallTime?) async -> StampState
     /// The time of the last backup of this number that a run has saved in the target; `nil` if it knows of none.
     func timeOfBackup(_ number: Int) async -> WallTime?
+    /// Whether several runs have stamped this number for the target.
+    func isReused(_ number: Int) async -> Bool
     /// Stores what a restore has seen. Without a majority or with release 0.7, it stores nothing.
     func stamp(_ former: FormerCluster) async
     /// The ``FormerCluster/savedUntil`` that its restore has seen; `nil` if it has no such stamp.

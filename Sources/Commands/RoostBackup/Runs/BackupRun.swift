@@ -66,7 +66,7 @@ public struct BackupRun: Sendable {
         var archive = try await BackupArchive(target, keys: keys)
         var catalog = try await BackupCatalog(archive)
         try checkPlace(of: facts, in: catalog)
-        let lostBackup: String? = await search?.lostBackup(in: archive, catalog)
+        let lostBackup: String? = await search?.lostBackup(in: archive, catalog, observer: observer)
         if let lostBackup { observer.warn(lostBackup) }
         if let last = archive.unindexed.map(\.number).max() {
             try await settle(last, in: archive, wasSaved: lostBackup != nil)

@@ -112,7 +112,7 @@ public struct PruneRun: Sendable {
             var catalog = try await BackupCatalog(archive)
             try check(archive, catalog)
             let saved: ChangeArchive? = if let changes { try await ChangeArchive(changes, keys: keys) } else { nil }
-            let lostBackup: String? = await search?.lostBackup(in: archive, catalog)
+            let lostBackup: String? = await search?.lostBackup(in: archive, catalog, observer: observer)
             // A dry run takes no lock, so it still sees that of a killed run.
             let hadLock: Bool = await target.followsKilledRun || isDryRun && archive.hasLock
             var outcome: Outcome = try await prune(archive, saved, &catalog, wasKilled: hadLock && lostBackup == nil)

@@ -39,6 +39,10 @@ struct ClusterHistory: FollowedCluster {
         return answer.isReported == true ? answer.atMs : nil
     }
 
+    func isReused(_ number: Int) async -> Bool {
+        await find(BackupStamp(target: target, number: number, at: nil)).isReused == true
+    }
+
     func stamp(_ former: FormerCluster) async {
         _ = await post("/admin/v1/backup/stamp", BackupStamp(target: "\(former.id)", number: 0, at: former.savedUntil))
     }

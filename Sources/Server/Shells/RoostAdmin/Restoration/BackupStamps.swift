@@ -15,6 +15,8 @@ package struct BackupStamp: Codable, Equatable, Sendable {
         package var atMs: WallTime?
         /// Whether a run has reported a backup since that time. If not, the stamp's run may have saved nothing.
         package var isReported: Bool?
+        /// Whether several runs have used its number and target.
+        package var isReused: Bool?
         /// A refusal would be repeated, and a backup must not wait for a full disk.
         package var failure: String?
 
@@ -74,7 +76,9 @@ struct BackupStamps: AdminFeature {
         let stamps: [BackupStamp] = try await registers.record(Record.self, key: Self.key)?.stamps ?? []
         if let found = stamps.last(where: { stamp.atMs == nil ? $0.place == stamp.place : $0.atMs == stamp.atMs }) {
             let reportedAt: WallTime = try await notes.reportedAt() ?? 0
-            return BackupStamp.Answer(isStored: true, atMs: found.atMs, isReported: reportedAt >= found.atMs ?? 0)
+            let isReused: Bool = stamps.contains { $0.place == found.place && $0 != found }
+            return BackupStamp.Answer(
+                isStored: true, atMs: found.atMs, isReported: reportedAt >= found.atMs ?? 0, isReused: isReused)
         }
         // Stamps come in the order in which the runs have ended, and by the clocks of several hosts.
         let middle: WallTime? = stamps.count < Self.countMax ? nil : stamps[Self.countMax / 2].atMs
