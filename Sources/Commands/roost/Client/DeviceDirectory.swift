@@ -40,7 +40,7 @@ struct DeviceDirectory {
             }
             guard let cluster else { throw ChatFailure("no node has answered: check --node") }
             let id = cluster.filter { $0.isLetter || $0.isNumber || $0 == "-" }
-            return await DeviceDirectory(url: root.appending(path: "\(user)@\(id)"), user: user, nodes: nodes)
+            return try await DeviceDirectory(url: root.appending(path: "\(user)@\(id)"), user: user, nodes: nodes)
                 .orOfOtherRegion(among: known)
         } catch {
             let matching = matching + former
