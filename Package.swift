@@ -290,6 +290,12 @@ let package = Package(
                 "RoostCore", "RoostFrames", "RoostEncryption", "RoostDevice", "RoostConsensus", "RoostRegisters",
                 "RoostSimulator", "RoostMessages",
             ]),
+        library(
+            "Testing/RoostRestoreSimulator",
+            [
+                "RoostCore", "RoostFrames", "RoostDevice", "RoostRing", "RoostRegisters", "RoostMessages", "RoostNode",
+                "RoostPeerCodec", "RoostSimulator",
+            ], settings: unoptimized),
         library("Testing/RoostTestSize", []),
         library("Testing/RoostPrograms", [subprocess, systemPackage]),
         library("Testing/RoostHostile", ["RoostCore", nioCore, nioPosix]),
@@ -308,7 +314,8 @@ let package = Package(
             ]),
         program(
             "Testing/roost-sim",
-            ["RoostCore", "RoostSimulator", "RoostDeviceSimulator", arguments], settings: unoptimized),
+            ["RoostCore", "RoostSimulator", "RoostDeviceSimulator", "RoostRestoreSimulator", arguments],
+            settings: unoptimized),
         program("Testing/roost-nemesis", ["RoostNemesis", arguments], settings: unoptimized),
         program(
             "Testing/roost-fuzz", ["RoostCore", "RoostFuzzing"], settings: instrumented,
@@ -415,7 +422,7 @@ let package = Package(
             "Testing/RoostSimulatorTests",
             [
                 "RoostCore", "RoostFrames", "RoostServerCore", "RoostRing", "RoostConsensus", "RoostMessages",
-                "RoostSimulator", "RoostTestSize",
+                "RoostSimulator", "RoostRestoreSimulator", "RoostTestSize",
             ], exclude: ["Seeds"]),
         tests(
             "ClusterTests",

@@ -37,7 +37,8 @@ enum Layering {
 
     /// Whether a run of the target depends only on its input. A simulator may print, but it must replay from a seed.
     static func isDeterministic(_ target: Manifest.Target) -> Bool {
-        isPure(target) || ["RoostSimulator", "RoostDeviceSimulator", "RoostFuzzing"].contains(target.name)
+        isPure(target)
+            || ["RoostSimulator", "RoostDeviceSimulator", "RoostRestoreSimulator", "RoostFuzzing"].contains(target.name)
     }
 
     /// The products of other packages that deterministic code may use.

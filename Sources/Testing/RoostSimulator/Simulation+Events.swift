@@ -77,6 +77,7 @@ extension Simulation {
             nodes[index].disk.vote = vote.encode()
             control(index) { machine, now, actions in machine.votePersisted(token, now: now, into: &actions) }
         case .clientGone(let token): clientGone(index, token: token)
+        case .drainTick: SimulatedDrain.tick(on: index, in: &self)
         case .claimed(let address): verifyIdentity(of: index, claimedAt: address)
         }
     }
@@ -97,6 +98,7 @@ extension Simulation {
         case .finalizeUpgrade: operators.finalizeUpgrade { ask($0, at: $1) }
         case .away(let person, let isAway): setAway(person, isAway)
         case .crash(let node): crash(node.map(nodes.occupant))
+        case .drain(let node): SimulatedDrain.begin(on: nodes.occupant(for: node), in: &self)
         case .pause(let node): pause(nodes.occupant(for: node))
         case .resume(let node, let incarnation): resume(node, incarnation: incarnation)
         case .cut(let from, let to, let both):

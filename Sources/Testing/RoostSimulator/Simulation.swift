@@ -48,6 +48,8 @@ public struct Simulation: Planner {
         public var evictions: Int
         /// How often a user has moved to another region.
         public var moves: Int
+        /// The clients that completed drains have sent away.
+        public var drained: Int
         /// The violated rules; empty for a good run.
         public var violations: [Violation]
     }
@@ -207,7 +209,7 @@ public struct Simulation: Planner {
             refused: record.refused, presenceMessages: record.presenceMessages,
             loads: nodes.reduce(record.loads) { $0 + $1.shard.counts.loads },
             evictions: nodes.reduce(record.evictions) { $0 + $1.shard.counts.evictions }, moves: nodes.homes.moves,
-            violations: violations)
+            drained: record.drained, violations: violations)
     }
 
     /// Handles all events until `end`, or until a rule is violated.

@@ -9,7 +9,7 @@ extension SimulationOptions {
         ]
         let faults: [WritableKeyPath<SimulationOptions, Int>] = [
             \.crashes, \.pauses, \.partitions, \.clogs, \.disconnects, \.ringChanges, \.spares, \.slowDisks,
-            \.fullDisks, \.clockJumps, \.bitRots, \.ruins,
+            \.fullDisks, \.clockJumps, \.bitRots, \.ruins, \.drains,
         ]
         for path in load { self[keyPath: path] = (self[keyPath: path] + 3) / 4 }
         for path in faults { self[keyPath: path] = (self[keyPath: path] + 1) / 2 }

@@ -89,6 +89,8 @@ public struct SimulationOptions: Equatable, Sendable, CustomStringConvertible {
     public var crashesAll = 0
     /// Processes that are paused for a while.
     public var pauses = 0
+    /// Times that an operator drains a node, and then restarts it or lets clients in again.
+    public var drains: Int = 0
     /// Partitions between two nodes, in one direction or both.
     public var partitions = 0
     /// The percentage of partitions that come and go several times.
@@ -274,7 +276,7 @@ extension SimulationOptions {
         ("absences", \.absences), ("upgrade", \.upgrade), ("plain-gossip", \.plainGossip),
         ("regions", \.regions), ("region-delay-ms", \.regionDelayMilliseconds), ("region-cuts", \.regionCuts),
         ("home-moves", \.homeMoves), ("late-link", \.lateLink), ("isolation", \.isolation), ("backlog", \.backlog),
-        ("group-moves", \.groupMoves),
+        ("group-moves", \.groupMoves), ("drains", \.drains),
     ]
 
     /// One line with all options that differ from a run without faults, as `name=number`.

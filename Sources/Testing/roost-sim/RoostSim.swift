@@ -11,6 +11,8 @@ struct RoostSim: AsyncParsableCommand {
             and the same trace hash in every process. If a run violates an invariant, the command prints how to \
             repeat it.
             """,
-        subcommands: [Run.self, Scenarios.self, Mutants.self, Devices.self, Gossip.self, Placement.self],
+        subcommands: [
+            Run.self, Scenarios.self, Mutants.self, Devices.self, Restores.self, Gossip.self, Placement.self,
+        ],
         defaultSubcommand: Run.self)
 }

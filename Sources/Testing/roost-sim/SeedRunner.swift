@@ -16,6 +16,8 @@ struct SeedRunner: Sendable {
     var hasDamage: Bool = false
     /// Whether the runs have several regions.
     var hasRegions: Bool = false
+    /// Whether all runs drain nodes.
+    var hasDrains: Bool = false
     /// Whether the runs are shortened.
     var isShort: Bool = false
     /// The number of parallel runs.
@@ -28,6 +30,7 @@ struct SeedRunner: Sendable {
         if let cache { options.useCache(of: cache, seed: seed) }
         if hasDamage { options.useDamage(seed: seed) }
         if hasRegions { options.useRegions(seed: seed) }
+        if hasDrains { options.drains = 2 * options.nodes }
         if isShort { options.shorten() }
         guard let scenario else {
             var simulation = Simulation(seed: seed, options: options, mutant: mutant, isPrinting: isPrinting)

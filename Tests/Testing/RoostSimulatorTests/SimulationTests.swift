@@ -52,6 +52,21 @@ struct SimulationTests {
         #expect(loads > 160)
     }
 
+    @Test func `drains end, and lose nothing`() {
+        var drained = 0
+        for seed: UInt64 in 1...(TestSize.isLong ? 60 : 6) {
+            var options = SimulationOptions(seed: seed)
+            options.drains = 2 * options.nodes
+            options.shorten()
+            var simulation = Simulation(seed: seed, options: options)
+            let report = simulation.run()
+            #expect(report.violations.isEmpty, "roost-sim --drains --short --seed \(seed) --trace")
+            #expect(report.delivered == report.sent || report.options.mayDrop)
+            drained += report.drained
+        }
+        #expect(drained > 3)
+    }
+
     private func runInRegions(seed: UInt64) -> Simulation.Report {
         var options = SimulationOptions(seed: seed)
         options.useRegions(seed: seed)

@@ -75,6 +75,8 @@ public enum Invariant: String, CaseIterable, Sendable {
     case homes = "one home"
     /// A region that is cut off goes on for its own people and groups.
     case isolation = "a region goes on alone"
+    /// A drain ends in its time, and leaves no client.
+    case drains = "drains end"
     /// A scenario ends as planned.
     case scenario = "scenario"
 }

@@ -10,7 +10,7 @@ extension Simulation {
             && groupLoad.open.isEmpty && !relations.isWaiting && !handleLoad.isBusy && !chainLoad.isBusy
             && groupOrder.unfinishedGroup == nil && copies.unequalCopies == nil && copies.uncleanDisk == nil
             && nodes.isUpgraded && homeCheck.unfinishedMove == nil && damage.unrepairedDisk == nil
-            && damage.hiddenLoss == nil
+            && damage.hiddenLoss == nil && !nodes.contains { $0.isUp && $0.drain != nil }
     }
 
     /// Checks the state at the end of a run.

@@ -10,7 +10,7 @@ extension Simulation {
         guard people[index].link == .offline, !people[index].isResting else { return }
         let host = people[index].wantedHost.take() ?? host(for: index)
         let node = nodes.occupants[host]
-        guard nodes[node].isRunning, nodes[node].hasRing else { return connectLater(index) }
+        guard nodes[node].takesClients else { return connectLater(index) }
         let connection: Int = people.connect(index, to: node)
         let token: GatewayToken = open(at: node).token
         nodes[node].sessions[token] = (index, connection)

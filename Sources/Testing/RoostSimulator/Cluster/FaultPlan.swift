@@ -18,6 +18,7 @@ struct FaultPlan: Planner {
             agenda.add(.fault(.crash(node: isAll ? nil : agenda.anyNode())), at: agenda.moment())
         }
         plan(options.pauses, .pause(node: agenda.anyNode()))
+        plan(options.drains, .drain(node: agenda.anyNode()))
         plan(options.disconnects, .breakConnection(person: random.below(people)))
     }
 

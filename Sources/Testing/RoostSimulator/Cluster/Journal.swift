@@ -17,7 +17,7 @@ package final class Journal {
         case linked
         case revoked, story
         case abroad, regionNews, home
-        case checked
+        case checked, drain
     }
 
     package var now = Instant.zero

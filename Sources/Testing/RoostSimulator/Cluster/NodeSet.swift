@@ -102,7 +102,8 @@ package final class NodeSet: RandomAccessCollection {
 
     var isRewound: Bool { epochs.contains { $0.record?.restoration != nil } }
 
-    var isUpgraded: Bool { epochs[0].ring?.clusterVersion ?? 0 >= EpochRecord.scaleVersion }
+    /// The first region has no ring while it waits for its restore.
+    var isUpgraded: Bool { epochs[0].ring.map { $0.clusterVersion >= EpochRecord.scaleVersion } ?? options.hasRegions }
 
     var isMoving: Bool { nodes.contains { $0.isUp && $0.shard.counts.homeMoves > 0 } }
 
@@ -156,6 +157,14 @@ package final class NodeSet: RandomAccessCollection {
         let free = indices.first { $0 >= options.machines && nodes[$0].incarnation == 0 && !occupants.contains($0) }
         guard let free else { preconditionFailure("more disks are lost than were planned") }
         return free
+    }
+
+    /// Makes a node that the options have not planned, in a run without clones.
+    func add(random: inout SeededRandom) -> Int {
+        let node: SimulatedNode = SimulatedNode(index: nodes.count, options: options, random: &random)
+        places[node.id] = node.index
+        nodes.append(node)
+        return node.index
     }
 
     /// A node's disk is lost, and another node takes its machine.

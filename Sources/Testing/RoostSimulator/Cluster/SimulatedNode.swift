@@ -35,6 +35,7 @@ package final class SimulatedNode {
     var control: ControlMachine
     var regionLinks: RegionLinkMachine
     var outbox = RegionOutbox()
+    var drain: SimulatedDrain?
     var timerAt = Instant.distantFuture
     /// When the last running sync is done. Syncs end in the order in which they began.
     var lastSync = Instant.zero
@@ -79,6 +80,8 @@ package final class SimulatedNode {
 
     /// Whether it accepts events now.
     var isRunning: Bool { isUp && !isPaused }
+
+    var takesClients: Bool { isRunning && hasRing && drain?.refusesClients != true }
 
     /// Whether it is down and will not start.
     var isAbsent: Bool { incarnation == 0 || isRemoved || isLost || foreignDirectory == .clone }
@@ -125,9 +128,9 @@ package final class SimulatedNode {
             random: random)
     }
 
-    /// A new process has no ring, timer, link or session.
+    /// A new process has no ring, drain, timer, link or session.
     func forgetProcess(now: Instant) {
-        (table, timerAt, lastSync) = (nil, .distantFuture, now)
+        (table, drain, timerAt, lastSync) = (nil, nil, .distantFuture, now)
         (peers, sessions, tokens, boots) = ([], [:], [:], [:])
     }
 

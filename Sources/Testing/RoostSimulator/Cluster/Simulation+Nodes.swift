@@ -176,7 +176,7 @@ extension Simulation {
         switch message {
         case .request(let request):
             liar.sent(request)
-            violate(.fence, ifAny: fence.sent(request, by: index))
+            violate(.fence, ifAny: fence.sent(request, by: index, to: peer))
             syncCheck.sent(request)
         case .reply(let reply):
             syncCheck.checkSynced(reply, to: fence.request(reply.token), by: index)

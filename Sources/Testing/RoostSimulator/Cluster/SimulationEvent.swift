@@ -75,6 +75,7 @@ enum ProcessEvent {
     case ringSynced(EpochRecord)
     case voteSynced(EpochVote, token: UInt64)
     case clientGone(GatewayToken)
+    case drainTick
     case claimed(address: String)
 }
 
@@ -86,6 +87,7 @@ enum Fault {
     case finalizeUpgrade
     case away(person: Int, Bool)
     case crash(node: Int?)
+    case drain(node: Int)
     case pause(node: Int)
     case resume(node: Int, incarnation: Int)
     case cut(from: Int, to: Int, both: Bool)

@@ -14,7 +14,7 @@ public struct SimulatedCluster {
         case closed(CloseCode)
     }
 
-    private(set) var simulation: Simulation
+    var simulation: Simulation
 
     init(_ simulation: Simulation) { self.simulation = simulation }
 
@@ -102,9 +102,7 @@ public struct SimulatedCluster {
     }
 
     private mutating func anyNode() -> Int? {
-        let running = simulation.nodes.occupants.filter {
-            simulation.nodes[$0].isRunning && simulation.nodes[$0].hasRing
-        }
+        let running = simulation.nodes.occupants.filter { simulation.nodes[$0].takesClients }
         return running.randomElement(using: &simulation.random)
     }
 }

@@ -50,7 +50,7 @@ final class HostileLoad: Planner {
     /// The node at which a client opens a session; `nil` if it does not answer.
     func chooseNode() -> Int? {
         let node: Int = nodes.occupants[hostileRandom.below(options.machines)]
-        return nodes[node].isRunning && nodes[node].hasRing ? node : nil
+        return nodes[node].takesClients ? node : nil
     }
 
     /// A client has a new session. Returns its first frame.

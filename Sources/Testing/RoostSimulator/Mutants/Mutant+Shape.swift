@@ -20,6 +20,9 @@ extension Mutant {
             .ringBeforeSync, .noFence, .commitBeforeMerge, .neverCompared, .freedNotReported,
             .endedSessionStays:
             break
+        case .drainWithoutBye, .drainEndsEarly:
+            options.drains = 8
+            options.shorten()
         case .readBeforeSync:
             // The error shows only between an acceptance and its sync, and only if a crash undoes the acceptance. A
             // single node is the majority that reports it.

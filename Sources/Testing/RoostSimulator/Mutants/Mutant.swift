@@ -172,4 +172,8 @@ public enum Mutant: String, CaseIterable, Sendable {
     case cutNotNoticed = "cut-not-noticed"
     /// Shards keep the first ring of another region.
     case foreignRingStays = "foreign-ring-stays"
+    /// A drain sends nobody away.
+    case drainWithoutBye = "drain-without-bye"
+    /// A drain does not count the clients that are left.
+    case drainEndsEarly = "drain-ends-early"
 }

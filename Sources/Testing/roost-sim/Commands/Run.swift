@@ -27,6 +27,9 @@ struct Run: AsyncParsableCommand {
     @Flag(help: "Two or three linked clusters, with travellers, cuts between them, and users who move.")
     var regions: Bool = false
 
+    @Flag(help: "Operators drain nodes in every run.")
+    var drains: Bool = false
+
     @Flag(help: "Shorter runs: a quarter of the time and load, with half of the faults of each kind.")
     var short: Bool = false
 
@@ -65,7 +68,8 @@ struct Run: AsyncParsableCommand {
     private func makeRunner(seeds: ClosedRange<UInt64>) throws -> SeedRunner {
         SeedRunner(
             seeds: seeds, mutant: mutant, scenario: scenario, options: try parsedOptions(),
-            cache: cache.map { Int($0) }, hasDamage: damage, hasRegions: regions, isShort: short, jobs: max(1, jobs))
+            cache: cache.map { Int($0) }, hasDamage: damage, hasRegions: regions, hasDrains: drains, isShort: short,
+            jobs: max(1, jobs))
     }
 
     /// The arguments that a run needs besides its seed, each with a space after it.
@@ -73,7 +77,7 @@ struct Run: AsyncParsableCommand {
         let words: [String?] = [
             scenario.map { "--scenario \($0.name) " }, options.map { "--options '\($0)' " },
             mutant.map { "--mutant \($0.rawValue) " }, cache.map { "--cache \($0) " }, regions ? "--regions " : nil,
-            damage ? "--damage " : nil, short ? "--short " : nil,
+            damage ? "--damage " : nil, drains ? "--drains " : nil, short ? "--short " : nil,
         ]
         return words.compactMap { $0 }.joined()
     }
