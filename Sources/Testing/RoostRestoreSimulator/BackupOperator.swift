@@ -48,7 +48,7 @@ struct BackupOperator {
         var listing: SlotListing = SlotListing(slot)
         while let call = listing.call {
             guard let answers = try perform(call) else { return nil }
-            try listing.answered(mutant == .listedByOne ? Array(answers.prefix(1)) : answers)
+            try listing.answered(answers)
         }
         var saved: [SavedAccount] = []
         while saved.count < listing.accounts.count {

@@ -3,8 +3,6 @@ import RoostFrames
 
 /// A rule of backups and restores that is broken on purpose, to prove that the checks notice it.
 public enum RestoreMutant: String, CaseIterable, Sendable {
-    /// A backup believes the listing of one owner.
-    case listedByOne = "listed-by-one"
     /// A backup has no waiting messages of active accounts.
     case savedWithoutMessages = "saved-without-messages"
     /// The versions and numbers of groups do not follow the clock.

@@ -96,12 +96,12 @@ package final class TextLedger {
         return earlier.map { "\(reader) gets \(name(index)), and lacks text \($0)" }
     }
 
-    package func see(_ index: Int, by reader: Address) { texts[index].viewers.insert(reader) }
+    func see(_ index: Int, by reader: Address) { texts[index].viewers.insert(reader) }
 
     package func noteSent(_ index: Int) { texts[index].isSent = true }
 
     /// An author is told how many readers have a text, and how many have seen it.
-    package func check(_ index: Int, delivered: Int, read: Int) -> String? {
+    func check(_ index: Int, delivered: Int, read: Int) -> String? {
         let text: Text = texts[index]
         if read == text.readers.count { texts[index].hasLastTick = true }
         guard delivered > text.holders.count || read > text.viewers.count else { return nil }
