@@ -281,16 +281,19 @@ extension SessionMachine {
         }
     }
 
-    /// Whether messages wait on an earlier stream of the same group. Clients must get its events in order.
+    /// Whether messages wait on an earlier stream of the same group or device. Owners list them in that order.
     private func hasOlderBacklog(than key: StreamKey) -> Bool {
-        drainTargets.contains { older, target in
-            guard older.device == key.device, older.stream < key.stream else { return false }
-            return deliveries[older].map { $0.released < target } ?? false
+        for (older, target) in drainTargets where older.device == key.device {
+            guard let delivery = deliveries[older] else { continue }
+            if delivery.sender.isGroup ? older.stream >= key.stream : older.isCopy { continue }
+            if older == key { return false }
+            if delivery.released < target { return true }
         }
+        return false
     }
 
     private mutating func release(_ message: ServerFrame.Message, now: Instant, into actions: inout [SessionAction]) {
-        if isRestored, message.from.isGroup, hasOlderBacklog(than: message.key) { return }
+        if isRestored, message.from.isGroup || !message.key.isCopy, hasOlderBacklog(than: message.key) { return }
         guard let index = deliveries.index(forKey: message.key) else { return }
         var message = message
         let next = deliveries.values[index].released.next
