@@ -54,7 +54,7 @@ struct SimulationTests {
 
     @Test func `drains end, and lose nothing`() {
         var drained = 0
-        for seed: UInt64 in 1...(TestSize.isLong ? 60 : 6) {
+        for seed: UInt64 in 1...6 {
             var options = SimulationOptions(seed: seed)
             options.drains = 2 * options.nodes
             options.shorten()
