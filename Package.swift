@@ -417,12 +417,13 @@ let package = Package(
         tests(
             "Testing/RoostFuzzingTests",
             ["RoostCore", "RoostFrameCodec", "RoostPeerCodec", "RoostFuzzing"], exclude: ["Corpus"]),
+        tests("Testing/RoostRestoreSimulatorTests", ["RoostCore", "RoostSimulator", "RoostRestoreSimulator"]),
         tests("Testing/RoostNemesisTests", ["RoostCore", "RoostNemesis"]),
         tests(
             "Testing/RoostSimulatorTests",
             [
                 "RoostCore", "RoostFrames", "RoostServerCore", "RoostRing", "RoostConsensus", "RoostMessages",
-                "RoostSimulator", "RoostRestoreSimulator", "RoostTestSize",
+                "RoostSimulator", "RoostTestSize",
             ], exclude: ["Seeds"]),
         tests(
             "ClusterTests",

@@ -8,7 +8,11 @@ from .running import check, computes, swift_target, swift_tests
 pytestmark = [pytest.mark.optimized, computes]
 
 
-@pytest.mark.parametrize("target", [swift_target("RoostSimulatorTests"), swift_target("RoostDeviceSimulatorTests")])
+@pytest.mark.parametrize("target", [
+    swift_target("RoostSimulatorTests"),
+    swift_target("RoostDeviceSimulatorTests"),
+    swift_target("RoostRestoreSimulatorTests"),
+])
 def test_target(request, target):
     swift_tests(request, rf"{target}\.")
 

@@ -21,6 +21,7 @@ OWN_PLACES = {
     "ClusterTests": "Tests/checks/test_real_nodes.py::test_suite",
     "RoostSimulatorTests": "Tests/checks/test_simulations.py::test_target[RoostSimulatorTests]",
     "RoostDeviceSimulatorTests": "Tests/checks/test_simulations.py::test_target[RoostDeviceSimulatorTests]",
+    "RoostRestoreSimulatorTests": "Tests/checks/test_simulations.py::test_target[RoostRestoreSimulatorTests]",
 }
 
 
