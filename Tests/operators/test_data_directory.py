@@ -28,6 +28,17 @@ def test_a_node_survives_a_flipped_bit_in_each_control_file(start_cluster):
     request("GET", node.url + "/v1/users/alice", token=token).ok()
 
 
+def test_a_member_keeps_its_name(roost, start_cluster):
+    node = start_cluster(1).nodes[0]
+    node.kill()
+    node.command[node.command.index("--name") + 1] = "newname"
+    node.start()
+    node.wait_until_ready()
+    status = finish(roost, "status", "--data", node.folder / "data", code=None).stdout
+    assert "n0" in status and "no majority" not in status and "newname" not in status, status
+    wait_for("the warning", lambda: "cannot be renamed" in (node.folder / "log").read_text())
+
+
 def test_a_single_node_that_has_lost_both_rings_keeps_its_data(roost, start_cluster, tmp_path):
     node = start_cluster(1).nodes[0]
     data = ["--data", node.folder / "data"]

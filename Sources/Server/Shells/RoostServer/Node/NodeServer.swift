@@ -71,9 +71,16 @@ public struct NodeServer: Sendable {
     private mutating func start() async throws {
         try await settings.refuseUnprotectedPeerPort()
         // These only read, so a refusal leaves even the lock as it is.
-        _ = try RingFile.read(in: settings.dataDirectory, offer: settings.offer)
+        let record: EpochRecord? = try RingFile.read(in: settings.dataDirectory, offer: settings.offer)
         let dataKey = try DataKey.read(settings)
         let directory = try DataDirectory.inspect(settings.dataDirectory)
+        // Operators' commands find a member by its name in the ring.
+        if let name = record?.members.first(where: { $0.id == directory.nodeID })?.name, name != settings.name {
+            logger.warning(
+                "a member cannot be renamed, so it keeps its name: correct the setting",
+                metadata: ["name": "\(name)", "setting": "\(settings.name)"])
+            settings.name = name
+        }
         let reading = "starting: the node is reading its data directory"
         health.set(.start, reading)
         SupervisorNotifier.start(health: health, logger: logger)

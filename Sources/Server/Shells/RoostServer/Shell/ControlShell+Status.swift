@@ -177,11 +177,8 @@ extension ControlShell {
                 state: member.status == .left ? .stopped : .unreachable,
                 standing: isMember ? NodeStatus.Standing(of: known.id, in: record) : .none)
         }
-        // Gossip still has the former name of a member that a namesake replaces.
-        let names: Set<String> = Set(record?.members.map(\.name) ?? [])
-        for member in record?.members ?? [] where names.contains(collection.statuses[member.id]?.name ?? "") {
-            collection.statuses[member.id]?.name = member.name
-        }
+        // Gossip has another name for a member that a namesake replaces, or that release 0.7 runs under a new one.
+        for member in record?.members ?? [] { collection.statuses[member.id]?.name = member.name }
         collection.finish(collection.statuses.values.sorted { ($0.name, $0.id) < ($1.name, $1.id) })
     }
 }
