@@ -3,6 +3,7 @@
 import json
 import os
 import shutil
+import signal
 import urllib.parse
 
 import pytest
@@ -112,6 +113,21 @@ def test_a_single_node_records_each_loss_once(roost, start_cluster):
     assert not open_losses(node) and lost[1].get(node).body == lost[1].content
 
 
+def test_files_that_vanish_with_both_records_are_a_loss_each_time(roost, start_cluster):
+    (node,) = start_cluster(1).nodes
+    data, token = node.folder / "data", register(node, "alice")
+    for is_running in False, True:
+        file = upload(node, token)
+        node.freeze() if is_running else node.kill()
+        for folder in list(data.glob("media*/??")):
+            shutil.rmtree(folder)
+        node.process.send_signal(signal.SIGCONT) if is_running else start(node)
+        assert wait_for("the loss", lambda: lost_files(node), 0.5) == {file.id}
+        run(roost, "losses", "accept", "--all", "--data", data)
+        wait_for("an empty list", lambda: not any((data / "file-list").read_bytes()))
+        assert file.get(node).status == 404
+
+
 def test_the_list_of_losses_is_not_complete_while_a_file_is_in_repair(start_cluster):
     cluster = start_cluster(2, slots=8).nodes
     first, second = cluster
@@ -168,16 +184,18 @@ def test_a_failed_last_step_of_an_upload_leaves_no_record(start_cluster):
 def test_a_missing_object_is_a_loss_and_the_status_names_what_is_not_read(start_cluster, tmp_path):
     with MemoryS3(tmp_path) as s3:
         (node,) = start_cluster(1, s3.node_options).nodes
-        lost, whole = everywhere([node], 2)
-        wait_for("the objects", lambda: len(s3.objects) == 2)
+        lost, unrecorded, whole = everywhere([node], 3)
+        wait_for("the objects", lambda: len(s3.objects) == 3)
         wait_for("a pass", lambda: has_checked(node), 0.5)
         assert overview(node)["nodes"][0]["figures"]["hasBucket"]
         node.kill()
         for file in lost, whole:
             file.path(node).unlink()
+        for path in list(node.folder.glob(f"data/media*/??/{unrecorded.path(node).name}*")):
+            path.unlink()
         del s3.objects[next(key for key in s3.objects if key.endswith(lost.path(node).name))]
         start(node)
-        assert wait_for("the loss", lambda: lost_files(node), 0.5) == {lost.id}
+        wait_for("the losses", lambda: lost_files(node) == {lost.id, unrecorded.id}, 0.5)
         assert whole.get(node).body == whole.content
 
 

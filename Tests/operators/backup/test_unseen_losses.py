@@ -1,4 +1,4 @@
-"""Only the target knows of a loss. Its backups stay until somebody accepts that."""
+"""A loss leaves few traces in the cluster. The backups stay until somebody accepts that."""
 
 import contextlib
 import json
@@ -10,6 +10,7 @@ import pytest
 from harness import build, nodes
 from harness.http_client import request
 from harness.operating import admin_request, finish
+from harness.waiting import wait_for
 from operators.damage.servers import copy, data
 from operators.restoring.case import upload
 
@@ -78,10 +79,9 @@ def test_a_file_that_vanishes_with_its_records_is_a_loss(site, is_older_copy):
             shutil.rmtree(folder / name)
             if is_older_copy:
                 copy(site.folder / name, folder / name)
-    if is_older_copy:
-        site.ask("backup", *site.target, "--pace", 100, "--without-media")
-    assert "has lost files that backup 2 has" in nightly(site).stderr
+    nightly(site)
     assert 2 in numbers(site)
+    wait_for("the loss", lambda: causes(site), 0.2)
     assert [each["lost"]["files"] for each in json.loads(site.ask("losses", "--json").stdout)["losses"]] == [[lost]]
     if is_older_copy:
         expect_hold_until_accepted(site, "damagedFile")
@@ -90,15 +90,19 @@ def test_a_file_that_vanishes_with_its_records_is_a_loss(site, is_older_copy):
         assert causes(site) == []
 
 
-def test_vanished_files_are_noticed_without_the_pack_of_their_records(site):
+def test_the_first_backup_after_a_restore_prunes_nothing_if_files_have_just_vanished(site):
     site.begin(1)
-    upload(site.node, nodes.register(site.node, "alice"), nodes.random_file(site.folder, 50_000))
+    upload(site.node, nodes.register(site.node, "alice"), nodes.random_file(site.folder, 1000))
     nightly(site)
-    with stopped(site) as folder:
-        for name in FOLDERS:
-            shutil.rmtree(folder / name)
-    min(site.backups.glob("*.pack"), key=lambda pack: pack.stat().st_size).unlink()
-    expect_hold_until_accepted(site, "uncheckedBackup")
+    site.restore()
+    site.wait_until_ready()
+    site.node.freeze()
+    for name in FOLDERS:
+        shutil.rmtree(data(site.node) / name)
+    site.node.process.send_signal(signal.SIGCONT)
+    nightly(site)
+    assert numbers(site) == [1, 2]
+    assert wait_for("the loss", lambda: causes(site), 0.2) == ["damagedFile"]
 
 
 @pytest.mark.parametrize("number", [2, 3])

@@ -21,8 +21,6 @@ public protocol FollowedCluster: Sendable {
     func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime, rewind: WallTime)
     /// Its open losses, and the keys of all that its record has.
     func recordedLosses() async throws -> (open: [NotedLoss], keys: Set<String>)
-    /// Tells it of files that it no longer knows, and that the backup of that time has. Returns how many are a loss.
-    func recordVanished(_ files: [BackupFile], savedAt time: WallTime) async throws -> Int
     /// Stores the stamp of a backup. Returns whether a majority has it.
     func stamp(_ number: Int, at time: WallTime) async -> Bool
     /// Looks for the stamp of a backup. The time is `nil` if its index is lost.

@@ -148,7 +148,6 @@ public struct BackupRun: Sendable {
         let count: Int = PackUpkeep.rechecked(of: base, bytes: recheckBytes)
         for place in 0..<count { base[place].checkedAt = new.time }
         var writer = BackupWriter(new, run: self, archive: archive)
-        if files != nil { writer.vanished = try await VanishedFiles(before: new, on: base, in: archive, catalog) }
         let index: BackupIndex
         do {
             index = try await writer.write(on: base)

@@ -4,8 +4,6 @@ import RoostCore
 struct BackupWriter {
     /// The older packs whose tables it could not read.
     private(set) var damaged: Set<FileName> = []
-    /// Compares the cluster's files with the last backup.
-    var vanished: VanishedFiles?
 
     private let run: BackupRun
     private let archive: BackupArchive
@@ -46,7 +44,6 @@ struct BackupWriter {
             index.packs.append(pack)
         }
         try await stamp()
-        try await vanished?.record(for: run)
         if case .open(let lost) = await run.cluster.losses() {
             let losses: [NotedLoss] = try await run.search?.cluster.recordedLosses().open ?? []
             index.notes?.lost = lost
@@ -122,9 +119,7 @@ struct BackupWriter {
     }
 
     private mutating func save(_ files: any BackupFiles) async throws {
-        let listed: [String: UInt64] = BackupWriter.byName(try await files.list(slot))
-        try await vanished?.compare(slot, known: known, listed: listed)
-        for (name, version) in listed {
+        for (name, version) in BackupWriter.byName(try await files.list(slot)) {
             let key = PackEntry.Key(kind: .file, name: name)
             if let old = known[key]?.entry, old.version == version, old.pieces.allSatisfy({ known[$0] != nil }) {
                 for key in [key] + old.pieces { keep(key) }

@@ -3,7 +3,6 @@ import RoostAdmin
 import RoostBackup
 import RoostConnection
 import RoostCore
-import RoostMedia
 import RoostNode
 import RoostOverview
 
@@ -65,28 +64,6 @@ struct ClusterHistory: FollowedCluster {
         } catch ClientError.refused(_, status: 404, _, _) {
             return ([], [])
         }
-    }
-
-    func recordVanished(_ files: [BackupFile], savedAt time: WallTime) async throws -> Int {
-        let namesMax: Int = 100
-        var count: Int = 0
-        for start in stride(from: 0, to: files.count, by: namesMax) {
-            var ends: [String: WallTime] = [:]
-            for file in files.dropFirst(start).prefix(namesMax) {
-                let record = try StoredFile(decoding: file.record)
-                guard !record.isCopy else { continue }
-                // The deletion of an upload stays until its end. Other holds can end early without a trace.
-                ends[file.name] = record.holds.filter { !$0.isDeleted && $0.account.kind == .user }.map(\.until).max()
-            }
-            do {
-                let answer: [UInt8] = try await admin.post(
-                    "/admin/v1/losses/vanished-files", json: VanishedFilesRequest(knownUntil: ends, savedAt: time))
-                count += try JSONDecoder().decode([String: Int].self, from: Data(answer))["lost"] ?? 0
-            } catch ClientError.refused(_, status: 404, _, _) {
-                // Release 0.7 records no losses, and so no backup of it is deleted.
-            }
-        }
-        return count
     }
 
     func lossesFoundAt() async throws -> (open: WallTime, accepted: WallTime, rewind: WallTime) {

@@ -56,7 +56,6 @@ package struct Administration {
             DrainResources(drain: drain, control: control),
             restoration,
             RestoredLosses(exchange: losses), OlderCopyResource(exchange: losses),
-            VanishedFilesResource(exchange: losses),
             regions,
             regions.desk,
             signUps,

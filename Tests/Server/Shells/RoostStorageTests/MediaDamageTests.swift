@@ -37,8 +37,8 @@ import Testing
             holds: [.init(account: alice, since: 1, until: 9000)])
     }
 
-    private func start() async throws -> Node {
-        var options = MediaOptions { 1000 }
+    private func start(at now: WallTime = 1000) async throws -> Node {
+        var options = MediaOptions { now }
         let directory = try DataDirectory.open(scratch.data)
         options.directory = directory
         let store = try MediaStore.open(
@@ -56,6 +56,18 @@ import Testing
         for part in 0..<2 { _ = await put(part, into: node) }
         let paths = node.store.paths(of: file)
         return (node, paths[0], paths[1])
+    }
+
+    private var list: String { scratch.data + "/file-list" }
+
+    private func removeBothFolders() throws {
+        for folder in ["data/media", "data/media-records"] { try scratch.remove(folder) }
+    }
+
+    private func faultsAfterStart(at now: WallTime = 1000) async throws -> Int {
+        let node = try await start(at: now)
+        node.stop()
+        return node.store.health.filesInRepair
     }
 
     @Test func `a cut file keeps its whole part, for other owners and until its repair`() async throws {
@@ -131,11 +143,78 @@ import Testing
     func `a folder that vanished during a stop is a fault, unless an older release ran`(hasOlderRun: Bool) async throws
     {
         try await startWithFile().node.stop()
-        if hasOlderRun { try DataDirectory.open(scratch.data).close() }
+        // A start that fails early keeps no list either. Only the older release leaves the identity's copy as it is.
+        let copy = try scratch.bytes(scratch.data + "/identity.copy")
+        try DataDirectory.open(scratch.data).close()
+        if hasOlderRun { try scratch.write(copy, to: scratch.data + "/identity.copy") }
         try scratch.remove("data/media")
-        let node = try await start()
-        #expect(node.store.health.filesInRepair == (hasOlderRun ? 0 : 1))
+        #expect(try await faultsAfterStart() == (hasOlderRun ? 0 : 1))
+    }
+
+    @Test(arguments: ["data/media-records", "data/file-list"])
+    func `either the list or the copies show a vanished file, until it expires`(other: String) async throws {
+        try await startWithFile().node.stop()
+        for path in ["data/media", other] { try scratch.remove(path) }
+        #expect(try await faultsAfterStart() == 1)
+        #expect(try await faultsAfterStart(at: 8999) == 1)
+        #expect(try await faultsAfterStart(at: 9000) == 0)
+    }
+
+    @Test func `a vanished file has its fault before a backup learns that it is gone`() async throws {
+        let node = try await startWithFile().node
+        try removeBothFolders()
+        #expect(await node.store.ask(.describe(file)) == .refused(.gone))
+        #expect(node.store.health.filesInRepair == 1)
         node.stop()
+    }
+
+    @Test func `older copies of both records let no file expire early`() async throws {
+        let (node, _, path) = try await startWithFile()
+        let paths = [path, path.replacing("/data/media/", with: "/data/media-records/")]
+        let older = try paths.map { try scratch.bytes($0) }
+        var longer = record
+        longer.keep(asAvatarOf: Address(alice), until: 20000, at: 1000)
+        #expect(await node.store.ask(.copy(file, longer)) == .done)
+        node.stop()
+        for (bytes, path) in zip(older, paths) { try scratch.write(bytes, to: path) }
+        #expect(try await faultsAfterStart() == 0)
+        let later = try await start(at: 10000)
+        #expect(await later.store.ask(.find(file)) == .refused(.failed))
+        later.store.adopt(file, longer)
+        #expect(await later.store.damagedParts(of: file) == [])
+        #expect(await later.store.ask(.find(file)) == .file(longer))
+        later.stop()
+    }
+
+    @Test func `a crash between a deletion and its row is no fault`() async throws {
+        let node = try await startWithFile().node
+        let older = try scratch.bytes(list)
+        #expect(await node.store.ask(.delete(file, by: alice, at: 1)) == .done)
+        node.stop()
+        try scratch.write(older, to: list)
+        #expect(try await faultsAfterStart() == 0)
+        try removeBothFolders()
+        #expect(try await faultsAfterStart() == 0)
+    }
+
+    @Test func `a pass and a start write a damaged list again`() async throws {
+        let node = try await startWithFile().node
+        let whole = try scratch.bytes(list)
+        let damaged = [whole[0] ^ 1] + whole.dropFirst()
+        try scratch.write(damaged, to: list)
+        #expect(await node.pass())
+        #expect(try scratch.bytes(list) == whole)
+        node.stop()
+        try scratch.write(damaged, to: list)
+        #expect(try await faultsAfterStart() == 0)
+        #expect(try scratch.bytes(list) == whole)
+    }
+
+    @Test func `the first format of the list is read`() async throws {
+        let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
+        try await start().stop()
+        try scratch.write(Array(try Data(contentsOf: tests.appending(path: "released/records/file-list"))), to: list)
+        #expect(try await faultsAfterStart() == 2, "the row between them is free")
     }
 
     @Test func `a file that the node has removed is no fault`() async throws {

@@ -65,7 +65,7 @@ final class ControlFiles: Sendable {
     }
 
     /// Whether the last start was one of a release that keeps no copies.
-    private func areCopiesOutdated() throws(StorageError) -> Bool {
+    func areCopiesOutdated() throws(StorageError) -> Bool {
         let identity: ControlFilePair.Reading = try pair(ControlFiles.identityName).readBoth()
         return identity.copy != nil && identity.newest != identity.copy
     }

@@ -77,6 +77,8 @@ public final class DataDirectory: Sendable {
         writer.write(nodeID)
         writer.writeFixed(boot.rawValue)
         try DataDirectory.usingReserve(of: path, files) { () throws(StorageError) in
+            // Release 0.7 deletes files without their rows. Once the identity is healed, nothing shows that it ran.
+            if try controlFiles.areCopiesOutdated() { try files.deleteIfPresent(FileList.path(in: path)) }
             try controlFiles.heal(logger)
             try controlFiles.write(DataDirectory.identityName, writer.bytes)
         }

@@ -18,7 +18,9 @@ struct FileInspector {
         let (length, record): (Int?, StoredFile?)
         do throws(MediaRefusal) {
             length = try shelf.disk { () throws(StorageError) in try folder.length(of: file) }
-            record = try healedRecord(hasBytes: length != nil, isCheck: isCheck)
+            let found: StoredFile? = try healedRecord(hasBytes: length != nil, isCheck: isCheck)
+            // An older record must not let the file expire.
+            record = shelf.misses(file, with: found) ? nil : found
         } catch {
             shelf.doubtIndex()
             throw error
@@ -26,6 +28,9 @@ struct FileInspector {
         let old: IndexedFile? = shelf.withIndex { $0[file] }
         let fault: FileFaults.Fault? = fault(of: record, length: length, old: old)
         setFault(fault)
+        if record != nil || fault == nil {
+            shelf.attempt { () throws(StorageError) in try shelf.list?.note(record, of: file, at: shelf.now) }
+        }
         let entry: IndexedFile? = record.map {
             IndexedFile(
                 file, $0, hasBytes: length != nil, isDamaged: fault != nil, filesMove: shelf.filesMove,
@@ -75,8 +80,9 @@ struct FileInspector {
 
     /// Deletes all that the node has of the file.
     func delete() throws(MediaRefusal) {
+        // The list and the copy first, or a crash would make this look like a loss.
+        shelf.attempt { () throws(StorageError) in try shelf.list?.remove(file) }
         try shelf.disk { () throws(StorageError) in
-            // The copy first, or a crash would make this look like a loss.
             try shelf.copies?.delete(file)
             try folder.delete(folder.path(of: file))
             try folder.deleteRecord(of: file)
@@ -106,7 +112,8 @@ struct FileInspector {
     private func healedRecord(hasBytes: Bool, isCheck: Bool) throws(MediaRefusal) -> StoredFile? {
         let first: StoredFile? = try shelf.record(of: file, isCheck: isCheck)
         guard let copies = shelf.copies else { return first }
-        if !shelf.areCopiesCurrent.load(ordering: .relaxed), !hasBytes, !folder.hasRecord(of: file) {
+        let isCopyCurrent: Bool = shelf.areCopiesCurrent.load(ordering: .relaxed) || shelf.misses(file, with: nil)
+        if !isCopyCurrent, !hasBytes, !folder.hasRecord(of: file) {
             shelf.attempt { () throws(StorageError) in try copies.delete(file) }
             return nil
         }
@@ -125,7 +132,7 @@ struct FileInspector {
         var fault: FileFaults.Fault? = shelf.fault(of: file)
         if fault == nil, old == nil, shelf.copies?.isMarkedLost(file) == true { fault = FileFaults.Fault(isLost: true) }
         guard let record else {
-            let wasNeeded: Bool = old.map { $0.storedBytes > 0 || shelf.filesMove } ?? false
+            let wasNeeded: Bool = shelf.misses(file, with: nil) || old?.storedBytes ?? 0 > 0
             guard wasNeeded || length != nil || folder.hasRecord(of: file) else { return fault }
             return FileFaults.Fault(isLost: fault?.isLost == true)
         }

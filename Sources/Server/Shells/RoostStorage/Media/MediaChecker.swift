@@ -3,7 +3,7 @@ import RoostFiles
 import RoostMedia
 import Synchronization
 
-/// Reads the stored files again, to find damage while other copies exist. It repairs nothing but records.
+/// Reads the stored files again, to find damage while other copies exist. It repairs only records and their list.
 public struct MediaChecker: Sendable {
     private static let firstDelay = TimeSpan.seconds(3)
     private static let interval = TimeSpan.days(1)
@@ -37,6 +37,7 @@ public struct MediaChecker: Sendable {
         let shelf: MediaShelf = store.shelf
         var pace = CheckPace.slow
         var isComplete: Bool = true
+        await store.step(on: store.checker, at: &pace) { () throws(MediaRefusal) in shelf.healList(isCheck: true) }
         for start in stride(from: 0, to: FileIndex.places.count, by: 16) {
             for entry in store.withIndex({ $0.files(in: start..<start + 16) }) {
                 if await !check(entry.file, at: &pace) { isComplete = false }
@@ -84,7 +85,8 @@ public struct MediaChecker: Sendable {
             let folders: Range<Int> = first..<first + Self.foldersInGlance
             first = folders.upperBound % 256
             let removed: [FileID]? = await store.step(on: store.checker, at: &pace) { () throws(MediaRefusal) in
-                try shelf.removedFiles(in: folders)
+                if folders.lowerBound == 0 { shelf.healList(isCheck: false) }
+                return try shelf.removedFiles(in: folders)
             }
             await store.inspect(removed ?? [])
         }

@@ -16,6 +16,19 @@ struct MediaReader {
         }
     }
 
+    /// The file that an answer shows to be damaged or missing, unless it has a fault already.
+    func suspect(after request: MediaRequest, _ answer: MediaAnswer) -> FileID? {
+        let isSuspect: Bool =
+            switch (request, answer) {
+            case (.find, .refused(.failed)): true
+            case (.describe(let file), .refused(.gone)): shelf.misses(file, with: nil)
+            case (.describe(let file), .file(let record)): shelf.misses(file, with: record)
+            default: false
+            }
+        guard isSuspect, let file = request.file, shelf.fault(of: file) == nil else { return nil }
+        return file
+    }
+
     private func carryOut(_ request: MediaRequest) throws(MediaRefusal) -> (MediaAnswer, ByteBuffer) {
         switch request {
         case .find(let file):
@@ -50,10 +63,10 @@ struct MediaReader {
     private func find(_ file: FileID) throws(MediaRefusal) -> StoredFile {
         if let fault = shelf.fault(of: file) { throw fault.isLost ? .gone : .failed }
         if let record = try shelf.record(of: file) {
-            guard record.isKept(at: shelf.now) else { throw .gone }
+            guard record.isKept(at: shelf.now) else { throw shelf.misses(file, with: record) ? .failed : .gone }
             let length: Int? = try shelf.disk { () throws(StorageError) in try shelf.folder.length(of: file) }
             if length.map({ $0 == record.length }) ?? shelf.filesMove { return record }
-        } else if shelf.copies?.has(file) != true, !shelf.folder.hasRecord(of: file) {
+        } else if shelf.copies?.has(file) != true, !shelf.folder.hasRecord(of: file), !shelf.misses(file, with: nil) {
             throw .gone
         }
         throw .failed

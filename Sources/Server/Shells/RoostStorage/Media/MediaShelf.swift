@@ -9,6 +9,8 @@ final class MediaShelf: Sendable {
     let folder: MediaFolder
     /// `nil` if the records have no second copy.
     let copies: RecordCopies?
+    /// `nil` without a data directory.
+    let list: FileList?
     /// Whether a copy without a file shows a loss. Otherwise an older release may have deleted the file.
     let areCopiesCurrent = Atomic<Bool>(false)
     let checkedAt = Mutex<WallTime?>(nil)
@@ -37,11 +39,12 @@ final class MediaShelf: Sendable {
     private static let warningInterval = TimeSpan.seconds(60)
 
     init(
-        _ folder: MediaFolder, copies: RecordCopies?, uploads: [MediaFolder.FoundUpload], options: MediaOptions,
-        logger: Logger
+        _ folder: MediaFolder, copies: RecordCopies?, list: FileList?, uploads: [MediaFolder.FoundUpload],
+        options: MediaOptions, logger: Logger
     ) {
         self.folder = folder
         self.copies = copies
+        self.list = list
         self.options = options
         self.logger = logger
         var table = UploadTable(limits: options.limits)
@@ -135,20 +138,26 @@ final class MediaShelf: Sendable {
 
     func takeRead() -> FileID? { reads.withLock { $0.isEmpty ? nil : $0.removeFirst() } }
 
-    /// The files of which one of the 256 folders, or its copies of records, have anything.
+    /// The files that one of the 256 folders has anything of, or should have.
     func listing(_ index: Int) throws(MediaRefusal) -> [FileID] {
-        try disk { () throws(StorageError) in
-            let copied: [FileID] = try copies?.listing(index) ?? []
-            return Array(Set(try folder.listing(index) + copied))
-        }
+        Array(try expectedFiles(index).union(try disk { () throws(StorageError) in try folder.listing(index) }))
     }
+
+    private func expectedFiles(_ index: Int) throws(MediaRefusal) -> Set<FileID> {
+        let copied: [FileID] = try disk { () throws(StorageError) in try copies?.listing(index) ?? [] }
+        return Set(copied).union(list?.listing(index) ?? [])
+    }
+
+    /// Whether only the list still asks for a file of which the disk has this record.
+    func misses(_ file: FileID, with record: StoredFile?) -> Bool { list?.misses(file, with: record, at: now) == true }
+
+    func healList(isCheck: Bool) { attempt { () throws(StorageError) in try list?.heal(isCheck: isCheck) } }
 
     /// The files of some folders whose record or bytes have vanished without a fault so far.
     func removedFiles(in folders: Range<Int>) throws(MediaRefusal) -> [FileID] {
         var removed: [FileID] = []
         for number in folders {
-            let copied: [FileID] = try disk { () throws(StorageError) in try copies?.listing(number) ?? [] }
-            removed += copied.filter { file in
+            removed += try expectedFiles(number).filter { file in
                 let hadBytes: Bool = withIndex { $0[file]?.storedBytes ?? 0 > 0 }
                 let isGone: Bool =
                     !folder.hasRecord(of: file) || hadBytes && !folder.files.exists(folder.path(of: file))
@@ -181,7 +190,7 @@ final class MediaShelf: Sendable {
             let now: Instant = MonotonicClock.now
             guard nextWarning.withLock({ $0 <= now }) else { return }
             nextWarning.withLock { $0 = now + MediaShelf.warningInterval }
-            logger.warning("cannot keep both copies of a file's record", metadata: ["error": "\(error)"])
+            logger.warning("cannot write a file's record or the list of files", metadata: ["error": "\(error)"])
         }
     }
 

@@ -39,8 +39,11 @@ public final class MediaStore: Sendable {
         let copies: RecordCopies? = options.directory.map {
             RecordCopies(path: $0.path + "/media-records", boot: $0.boot, files: files)
         }
+        let list: FileList? = try options.directory.map { directory throws(StorageError) in
+            try FileList(in: directory.path, files: files)
+        }
         let uploads: [MediaFolder.FoundUpload] = try folder.uploads()
-        let shelf = MediaShelf(folder, copies: copies, uploads: uploads, options: options, logger: logger)
+        let shelf = MediaShelf(folder, copies: copies, list: list, uploads: uploads, options: options, logger: logger)
         shelf.attempt { () throws(StorageError) in
             if try copies?.areCurrent() == true { shelf.trustCopies() }
         }
@@ -69,11 +72,11 @@ public final class MediaStore: Sendable {
         if request.isRead {
             isTaken = reader(of: request.file).push(bytes: body.readableBytes) { [self] reader in
                 let (answer, bytes): (MediaAnswer, ByteBuffer) = reader.answer(to: request)
-                // Only the file's writer can tell damage from a change that is under way.
-                if case .find(let file) = request, answer == .refused(.failed), fault(of: file) == nil {
-                    writer(of: file).push { $0.inspect(file) }
-                }
-                reply(answer, bytes)
+                guard let file = reader.suspect(after: request, answer) else { return reply(answer, bytes) }
+                // Only the file's writer can tell damage from a change that is under way. The answer waits for that,
+                // so that a backup which lacks the file finds the fault before it prunes.
+                let isQueued: Bool = writer(of: file).push({ $0.inspect(file) }, reply: { _ in reply(answer, bytes) })
+                if !isQueued { reply(.refused(.busy), ByteBuffer()) }
             }
         } else {
             isTaken = writer(of: request.file).push(bytes: body.readableBytes) {
@@ -190,7 +193,8 @@ public struct MediaOptions: Sendable {
     public var onStored: @Sendable (FileID) -> Void = { _ in }
     /// Called whenever a record is looked up on the disk, on any thread.
     public var onRecordRead: @Sendable () -> Void = {}
-    /// Keeps a second copy of each record, and times all reads. Without it, a removed file shows only while running.
+    /// Keeps the list of files and a second copy of each record, and times all reads. Without it, a removed file shows
+    /// only while running.
     public var directory: DataDirectory?
     /// The clock for ``MediaHealth/checkedAt``, if it is not ``wallTime``.
     public var checkTime: (@Sendable () -> WallTime)?
