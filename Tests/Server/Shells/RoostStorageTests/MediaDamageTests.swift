@@ -210,6 +210,19 @@ import Testing
         #expect(try scratch.bytes(list) == whole)
     }
 
+    @Test func `a pass heals all portions of a long list`() async throws {
+        try await startWithFile().node.stop()
+        let row = try scratch.bytes(list)
+        let free = [UInt8](repeating: 0, count: row.count)
+        let rest = Array(repeatElement(free, count: 1500).joined()) + row
+        try scratch.write(row + rest, to: list)
+        let node = try await start()
+        try scratch.write(row, to: list)
+        #expect(await node.pass())
+        #expect(try scratch.bytes(list) == free + rest, "one of the file's two rows is free")
+        node.stop()
+    }
+
     @Test func `the first format of the list is read`() async throws {
         let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
         try await start().stop()

@@ -11,7 +11,7 @@ import Synchronization
 /// records bring back what a power failure takes, and the row of an expired file asks for nothing.
 final class FileList: Sendable {
     private struct Row: Equatable {
-        let offset: Int
+        let place: Int
         let keptUntil: WallTime
         let changedAt: WallTime
     }
@@ -19,8 +19,9 @@ final class FileList: Sendable {
     private struct State {
         /// For each of the 256 folders.
         var rows: [[FileID: Row]] = Array(repeating: [:], count: 256)
-        var freeOffsets: [Int] = []
-        var length: Int = 0
+        /// The file of each row, in the order of the disk.
+        var places: [FileID?] = []
+        var freePlaces: [Int] = []
         /// Whether the disk may lack a change.
         var isBehind: Bool = false
 
@@ -28,9 +29,17 @@ final class FileList: Sendable {
             get { rows[Int(file.bytes[0])][file] }
             set { rows[Int(file.bytes[0])][file] = newValue }
         }
+
+        mutating func free(_ row: Row) {
+            places[row.place] = nil
+            freePlaces.append(row.place)
+        }
     }
 
     private static let rowBytes: Int = 52
+    private static let freeRow: [UInt8] = Array(repeating: 0, count: rowBytes)
+    /// Uploads wait while a portion is healed. It fills whole pages, so an unreadable one can be overwritten.
+    private static let rowsInPortion: Int = 1024
 
     private let path: String
     private let files: any FileSystem
@@ -43,15 +52,17 @@ final class FileList: Sendable {
     /// Reads the whole rows of a data directory's list.
     init(in directory: String, files: any FileSystem) throws(StorageError) {
         let path: String = Self.path(in: directory)
-        let bytes: [UInt8] = try Self.read(path, files)
-        var found = State(length: bytes.count - bytes.count % Self.rowBytes)
-        for offset in stride(from: 0, to: found.length, by: Self.rowBytes) {
-            guard let (file, row) = Self.decode(bytes, at: offset) else {
-                found.freeOffsets.append(offset)
+        let bytes: [UInt8] =
+            try unlessLost { () throws(StorageError) in try files.withFile(path, .read, files.contents(of:)) } ?? []
+        var found = State(places: Array(repeating: nil, count: bytes.count / Self.rowBytes))
+        for place in found.places.indices {
+            guard let (file, row) = Self.decode(bytes, at: place) else {
+                found.freePlaces.append(place)
                 continue
             }
+            found.places[place] = file
             // A power failure can leave two rows of one file.
-            if let other = exchange(&found[file], with: row) { found.freeOffsets.append(other.offset) }
+            if let other = exchange(&found[file], with: row) { found.free(other) }
         }
         (self.path, self.files) = (path, files)
         state = Mutex(found)
@@ -70,33 +81,48 @@ final class FileList: Sendable {
         guard !isAhead(of: record, of: file, at: now) else { return }
         guard let record, record.isKept(at: now) else { return try remove(file) }
         try state.withLock { state throws(StorageError) in
-            let offset: Int = state[file]?.offset ?? state.freeOffsets.popLast() ?? state.length
-            let row = Row(offset: offset, keptUntil: record.keptUntil, changedAt: record.changedAt)
+            let place: Int = state[file]?.place ?? state.freePlaces.popLast() ?? state.places.count
+            let row = Row(place: place, keptUntil: record.keptUntil, changedAt: record.changedAt)
             guard exchange(&state[file], with: row) != row else { return }
-            state.length = max(state.length, offset + Self.rowBytes)
-            try write(Self.encode(file, row), at: offset, &state)
+            if place == state.places.count { state.places.append(nil) }
+            if state.places[place] == nil { state.places[place] = file }
+            try write(Self.encode(file, row), at: place, &state)
         }
     }
 
     func remove(_ file: FileID) throws(StorageError) {
         try state.withLock { state throws(StorageError) in
             guard let row = state[file].take() else { return }
-            state.freeOffsets.append(row.offset)
-            try write([UInt8](repeating: 0, count: Self.rowBytes), at: row.offset, &state)
+            state.free(row)
+            try write(Self.freeRow, at: row.place, &state)
         }
     }
 
     /// Writes the list again if it is missing, or a write has failed. A check also finds a damaged or older one.
     func heal(isCheck: Bool) throws(StorageError) {
-        try state.withLock { state throws(StorageError) in
-            guard state.length > 0, isCheck || state.isBehind || !files.exists(path) else { return }
-            var bytes = [UInt8](repeating: 0, count: state.length)
-            for (file, row) in state.rows.joined() {
-                bytes.replaceSubrange(row.offset..<row.offset + Self.rowBytes, with: Self.encode(file, row))
+        let (count, isBehind): (Int, Bool) = state.withLock { ($0.places.count, exchange(&$0.isBehind, with: false)) }
+        guard isCheck || isBehind || !files.exists(path) else { return }
+        for first in stride(from: 0, to: count, by: Self.rowsInPortion) {
+            try state.withLock { state throws(StorageError) in
+                try heal((first..<count).prefix(Self.rowsInPortion), fromDisk: isCheck && first == 0, &state)
             }
-            if try !Self.read(path, files).starts(with: bytes) { try write(bytes, at: 0, &state) }
-            state.isBehind = false
         }
+    }
+
+    private func heal(_ portion: Range<Int>, fromDisk: Bool, _ state: inout State) throws(StorageError) {
+        let wasBehind: Bool = exchange(&state.isBehind, with: true)
+        let stored: [UInt8]? = try unlessLost { () throws(StorageError) in
+            try files.withFile(path, .read) { open throws(StorageError) in
+                if fromDisk { open.dropFromCache() }
+                return try files.read(open, in: portion.lowerBound * Self.rowBytes..<portion.upperBound * Self.rowBytes)
+            }
+        }
+        state.isBehind = wasBehind
+        let bytes: [UInt8] = state.places[portion].flatMap { file -> [UInt8] in
+            guard let file, let row = state[file] else { return Self.freeRow }
+            return Self.encode(file, row)
+        }
+        if stored != bytes { try write(bytes, at: portion.lowerBound, &state) }
     }
 
     private func isAhead(of record: StoredFile?, of file: FileID, at now: WallTime) -> Bool {
@@ -104,21 +130,12 @@ final class FileList: Sendable {
         return record.map { $0.changedAt < row.changedAt } ?? true
     }
 
-    private func write(_ bytes: [UInt8], at offset: Int, _ state: inout State) throws(StorageError) {
+    private func write(_ bytes: [UInt8], at place: Int, _ state: inout State) throws(StorageError) {
         let (wasBehind, exists): (Bool, Bool) = (exchange(&state.isBehind, with: true), files.exists(path))
         try files.withFile(path, exists ? .update : .create) { open throws(StorageError) in
-            try files.write(open, at: offset, bytes)
+            try files.write(open, at: place * Self.rowBytes, bytes)
         }
         state.isBehind = wasBehind || !exists
-    }
-
-    private static func read(_ path: String, _ files: any FileSystem) throws(StorageError) -> [UInt8] {
-        try unlessLost { () throws(StorageError) in
-            try files.withFile(path, .read) { open throws(StorageError) in
-                open.dropFromCache()
-                return try files.contents(of: open)
-            }
-        } ?? []
     }
 
     private static func encode(_ file: FileID, _ row: Row) -> [UInt8] {
@@ -131,13 +148,13 @@ final class FileList: Sendable {
         return writer.bytes
     }
 
-    private static func decode(_ list: [UInt8], at offset: Int) -> (FileID, Row)? {
-        let bytes: [UInt8] = Array(list[offset..<offset + rowBytes])
+    private static func decode(_ list: [UInt8], at place: Int) -> (FileID, Row)? {
+        let bytes: [UInt8] = Array(list[place * rowBytes..<(place + 1) * rowBytes])
         do throws(ByteReaderError) {
             var reader = ByteReader(bytes)
             guard let file = FileID(try reader.readRaw(SHA256.digestBytes)) else { return nil }
             let row = Row(
-                offset: offset, keptUntil: WallTime(clamping: try reader.readUInt64()),
+                place: place, keptUntil: WallTime(clamping: try reader.readUInt64()),
                 changedAt: WallTime(clamping: try reader.readUInt64()))
             return encode(file, row) == bytes ? (file, row) : nil
         } catch {
