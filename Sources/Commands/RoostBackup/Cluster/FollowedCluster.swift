@@ -34,8 +34,6 @@ public protocol FollowedCluster: Sendable {
     func changes(after cursor: [UInt8]) async throws -> ChangeRound
     /// Asks its record of losses.
     func lossHistory() async throws -> LossHistory
-    /// Tells it of files that it no longer knows, and that the backup of that time has. Returns how many are a loss.
-    func recordVanished(_ files: [BackupFile], savedAt time: WallTime) async throws -> Int
     /// Stores the stamp of a backup. Returns whether a majority has it.
     func stamp(_ number: Int, at time: WallTime) async -> Bool
     /// Looks for the stamp of a backup. The time is `nil` if its index is lost.
