@@ -33,15 +33,19 @@ export function formerMembers(state, { to, readers, latecomers = [] }) {
  * @param {(view: import("./state.js").View) => Promise<string>} compare Readers would warn of a view that differs.
  * @returns {Promise<{ seed?: import("./state.js").Seed } | undefined>} The seed to use again, if the draft may leave.
  */
-export async function admit(state, { id, to, turn, seed }, users, compare) {
+export async function admit(state, { id, to, turn, seed, aheadOf }, users, compare) {
     const fits = turn && seed && ["same", "older"].includes(await compare(seed.view));
     if (turn !== "again") return fits ? { seed } : {};
     const copy = state.copies.get(id);
     for (const user of copy ? formerMembers(state, copy) : []) {
         if (state.mayRepeat(`left ${to} ${user}`, day)) state.tell(to, user, { event: "readerLeft" });
     }
-    const readers = new Set(copy?.readers.filter((user) => !copy.latecomers?.includes(user)));
-    return fits && users.every((user) => readers.has(user)) ? { seed } : refuseCopy(state, id);
+    const isForAll = (aheadOf ?? [id]).map((one) => state.copies.get(one)).some((one) => {
+        const readers = new Set(one?.readers.filter((user) => !one.latecomers?.includes(user)));
+        return users.every((user) => readers.has(user));
+    });
+    if (aheadOf) return isForAll ? {} : void state.drafts.delete(id);
+    return fits && isForAll ? { seed } : refuseCopy(state, id);
 }
 
 /** @param {State} state @param {number} id */

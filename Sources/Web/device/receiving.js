@@ -181,6 +181,7 @@ export async function apply(state, { place, device, kind, to }, content, message
     const writer = { user: place.author, device };
     // The thief of a removed device must not decide whom this one trusts.
     const isOwn = writer.user === state.user && (await state.chain(state.user)).devices.has(device);
+    if (content.type === "second turn") content.startMs = (state.self.unlistedAtMs ?? -Infinity) + state.self.clockMs;
     // The history sees every type, because it may have a line that waits for the message.
     if (kind !== "CONTROL" || content.type !== "unknown") state.show(place, content, message);
     if (content.type === "group keys") {

@@ -50,7 +50,8 @@ export function compose(state, to, content) {
  */
 export async function sealDrafts(state, isPaused, post) {
     if (!state.link.isOnline || !state.isListed) return;
-    const unposted = () => state.drafts.all.filter(({ posted }) => !posted).sort((a, b) => a.id - b.id);
+    const unposted = () => state.drafts.all.filter(({ posted }) => !posted)
+        .sort((a, b) => +!a.aheadOf - +!b.aheadOf || a.id - b.id);
     const drafts = unposted();
     const waiting = new Set();
     for (const draft of drafts) {

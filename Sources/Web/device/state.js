@@ -35,6 +35,7 @@ export const inParts = (items, size) =>
  * @property {boolean} [isAnnouncement] It tells a group of changed devices, or of the returned members in `json`.
  * @property {boolean} [isReport] `json` is the body of a report, which is not encrypted.
  * @property {boolean} [isForgotten] It has left the history, so no copy is kept.
+ * @property {number[]} [aheadOf] It is a `second turn`, which names these copies.
  * @property {number} [version] Of the member list that this device must know first.
  * @property {Seed} [seed] Of its latest payload.
  * @property {"unconfirmed" | "again"} [turn] Readers may have it from before a restore, so it keeps its id. It was
@@ -116,6 +117,7 @@ export const inParts = (items, size) =>
  * @property {import("../encryption/prekey.js").OwnPrekey[]} prekeys
  * @property {{ code: string, endsAtMs: number, answer?: Uint8Array }} [linking]
  * @property {Uint8Array} [recovered] The identity that a recovery code has shown to be genuine.
+ * @property {number} [unlistedAtMs] When it last connected before it was linked, by its own clock.
  * @property {string[]} newDevices Devices of the account that the person has not looked at.
  * @property {{ group: string, version: number, hash: Uint8Array }[]} lists Confirmed by other devices of the account.
  * @property {number[]} [lostMs] The time from the server's last restored backup to its restore.

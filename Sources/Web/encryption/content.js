@@ -139,6 +139,7 @@ const types = {
     history: { id: hash, key: hash, size },
     "latest request": { beforeMs: long },
     "latest answer": { id },
+    "second turn": { restoredAtMs: long, messages: list({ id, sentAtMs: long, "delivered?": boolean }, 200) },
     resend: { ids: values(id, 200) },
     resent: { id, "to?": name, "content?": bytesUpTo(65_536), "gone?": boolean },
 };
@@ -147,7 +148,7 @@ const types = {
 const controls = [
     "latest request", "latest answer",
     "answer", "group keys", "file request", "file answer", "verified", "history", "lifetimes", "resend", "resent",
-    "call", "lost identities",
+    "call", "lost identities", "second turn",
 ];
 
 /** @param {string} type */

@@ -55,6 +55,7 @@ export class Messages {
         // In a repair, a member can claim the id of somebody else's message.
         const ofAuthor = `${key} ${message.author}`;
         const had = await result(this.#payloads.get(ofAuthor))
+            ?? await result(this.#payloads.get(`< ${ofAuthor}`))
             ?? (type === "waiting" && await result(this.#payloads.get(goneKey(message.message))));
         // What a backup has brought needs no repair.
         if (had === "restored" && type === "waiting") this.#removals.forgetCopy(message.author, message.message);
@@ -120,6 +121,7 @@ export class Messages {
                 const entry = await signalled(this.#entries, message);
                 return entry && this.#store.put(entry);
             }
+            case "second turn": return this.#noteEarlier(message);
             case "latest request": {
                 const answer = await answerLatest(this.#entries, message, this.#user);
                 return answer && this.#store.addTask(answer);
@@ -141,6 +143,23 @@ export class Messages {
                 }
         }
         return undefined;
+    }
+
+    /**
+     * Notes what the account had got before this device was linked. A chat backup may still bring that.
+     *
+     * @param {Message} message
+     */
+    async #noteEarlier({ chat, author, content: { messages, startMs, restoredAtMs } }) {
+        let hasReached = author === this.#user;
+        for (const { id, sentAtMs, delivered } of messages) {
+            const key = `${chat} ${toBase64(id)} ${author}`;
+            const isKnown = await result(this.#payloads.get(key)) || await result(this.#payloads.get(`< ${key}`))
+                || (await this.#store.named(toBase64(id), chat)).some((entry) => entry.author === author);
+            // The older ones came before it, unless a rewind had left holes.
+            if (isKnown) hasReached ||= startMs < restoredAtMs;
+            else if ((hasReached || delivered) && sentAtMs < startMs) this.#payloads.put(true, `< ${key}`);
+        }
     }
 
     /** @param {Message} message Only this account can speak of other conversations than the message's own. */

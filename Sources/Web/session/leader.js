@@ -50,6 +50,7 @@ export async function lead({ account, database, api, node, share, term, socket, 
     const connection = new Connection({
         device, api, node, socket,
         async prepare(welcome) {
+            if (!device.state.isListed) device.state.changeSelf({ unlistedAtMs: device.state.nowMs });
             const { lostMs = [], restores: known = [] } = device.state.self;
             const ends = [0, lostMs[1], ...known.map(({ restoredAtMs }) => restoredAtMs)];
             // Nodes of release 0.7 name only the own home.

@@ -1,7 +1,8 @@
 import { copyLifetimeMs, formerMembers } from "../device/copies.js";
+import { write } from "../device/drafts.js";
 import { endSessions } from "../device/own-keys.js";
 import { day, minute } from "../device/state.js";
-import { toBase64 } from "../encryption/bytes.js";
+import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { isControl, mayChange, readContent } from "../encryption/content.js";
 import { ticks } from "../history/ticks.js";
 
@@ -10,6 +11,7 @@ import { ticks } from "../history/ticks.js";
 /** @typedef {import("../device/device.js").Device} Device */
 /** @typedef {import("../device/state.js").State} State */
 /** @typedef {import("../device/state.js").Copy} Copy */
+/** @typedef {Copy & { firstAtMs: number, isDelivered: boolean }} Chosen */
 /** @typedef {import("../encryption/content.js").Content} Content */
 /** @typedef {Pick<import("../history/entry.js").Entry, "id" | "atMs" | "tick" | "loss" | "endsAtMs">} Mark */
 
@@ -23,6 +25,7 @@ import { ticks } from "../history/ticks.js";
 /** The clocks of the nodes differ, and a message may have been on its way to a member when the backup began. */
 const slackMs = minute;
 const knownMax = 256;
+const listMax = 200;
 
 /**
  * Call it in the step of the `welcome`, before the device gets that. Then no retry overtakes the lost messages.
@@ -41,6 +44,7 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
     const hasMissedOne = generation > Math.max(0, ...restores.map((known) => known.generation ?? 1)) + 1;
     const { copies, hasLost } = choose(state, past, hasMissedOne ? 0 : backupAtMs, isRewind ? Infinity : backupAtMs);
     sendAgain(device, copies);
+    announce(state, copies, restoredAtMs);
     const hasMarked = mark(state, past, new Set(copies.map(({ id }) => id)));
     state.changeSelf({ restores: [...restores, { restoredAtMs, generation }].slice(-knownMax) });
     if (hasLost || hasMarked || (isOwn && (isRewind || changedAtMs >= backupAtMs))) {
@@ -66,7 +70,7 @@ async function readPast(database, user, isDoubted) {
 
 /** @param {State} state @param {Past} past @param {number} undeliveredSinceMs @param {number} deliveredSinceMs */
 function choose(state, past, undeliveredSinceMs, deliveredSinceMs) {
-    /** @type {Copy[]} */
+    /** @type {Chosen[]} */
     const copies = [];
     let hasLost = false;
     // A change has no tick. It has arrived if a later message has.
@@ -74,7 +78,7 @@ function choose(state, past, undeliveredSinceMs, deliveredSinceMs) {
     for (const copy of state.copies.all.reverse()) {
         const { to, seed, readers, storedAtMs = 0 } = copy;
         const content = readContent(copy.json);
-        const { tick = 0, loss, endsAtMs = Infinity } = past.own.get(copy.message) ?? {};
+        const { tick = 0, loss, endsAtMs = Infinity, atMs: firstAtMs = storedAtMs } = past.own.get(copy.message) ?? {};
         // The person may have written a failed message again.
         if (!seed || isControl(content.type) || content.call || loss || endsAtMs <= state.nowMs) continue;
         if (tick > ticks.sent) reached.add(to);
@@ -84,7 +88,7 @@ function choose(state, past, undeliveredSinceMs, deliveredSinceMs) {
         const hasFurtherDevices = readers.some((user) => state.readers(user).length > (user === state.user ? 0 : 1));
         if (isDelivered && !hasFurtherDevices && formerMembers(state, copy).length === 0) continue;
         const goes = isRepeatable(content, past.lifetimes.get(to));
-        if (goes) copies.unshift(copy);
+        if (goes) copies.unshift({ ...copy, firstAtMs, isDelivered });
         hasLost ||= !isDelivered && past.isDoubted(storedAtMs) && (!goes || isLate(state, past, content));
     }
     return { copies, hasLost };
@@ -130,6 +134,27 @@ function sendAgain({ state, session }, copies) {
         if (!posted || !recipients.has(to)) continue;
         if (isForgotten) drafts.delete(id);
         else drafts.change(id, { posted: undefined, turn: only ? undefined : turn });
+    }
+}
+
+/**
+ * Names the copies ahead of them, so that a newer device can tell which were before its time.
+ *
+ * @param {State} state
+ * @param {Chosen[]} copies
+ * @param {number} restoredAtMs
+ */
+function announce(state, copies, restoredAtMs) {
+    for (const to of new Set(copies.map((copy) => copy.to))) {
+        const newestFirst = copies.filter((copy) => copy.to === to).reverse();
+        // Each part begins with the last entry of the one before, so a reader can judge it alone.
+        for (let start = 0; start < newestFirst.length; start += listMax - 1) {
+            const part = newestFirst.slice(start, start + listMax);
+            const messages = part.map(({ message, firstAtMs, isDelivered }) =>
+                ({ id: fromBase64(message), sentAtMs: BigInt(Math.floor(firstAtMs)), delivered: isDelivered }));
+            const content = { type: "second turn", restoredAtMs: BigInt(restoredAtMs), messages };
+            write(state, to, content, { turn: "again", aheadOf: part.map(({ id }) => id) });
+        }
     }
 }
 

@@ -31,6 +31,10 @@ scenario("sending again: a message keeps its id, and no later member or identity
     await restore(alice);
     await until("both have come again", () => bob.texts.length + carol.texts.length === 4);
     for (const reader of [bob, carol]) same(new Set(reader.got("text").map(({ message }) => message)).size, 1);
+    for (const reader of [bob, carol]) {
+        const types = reader.updates.map(({ message }) => message?.content?.type);
+        same(types.filter((type) => type === "text" || type === "second turn"), ["text", "second turn", "text"]);
+    }
 
     await carol.close();
     const next = await logIn(carol);
@@ -41,6 +45,7 @@ scenario("sending again: a message keeps its id, and no later member or identity
     await tell(alice, group, "later", next);
     await tell(alice, carol.name, "last", next);
     same(next.texts, ["later", "last"]);
+    same(next.got("second turn"), []);
     same(alice.updates.filter(({ code }) => code === "READERS_CHANGED").length, 2);
 }, { hasFaults: true });
 

@@ -55,6 +55,22 @@ if (typeof document !== "undefined") {
         same(reasons.filter((reason) => !(reason instanceof DatabaseClosed)), []);
     }));
 
+    test("a later device skips only the copies that its account had", () => withDatabase(async (database) => {
+        /** @param {number[]} numbers Also their times. @param {boolean} delivered @param {object} [place] */
+        const turn = (numbers, delivered, place, restoredAtMs = 20n) => received(99, {
+            type: "second turn", startMs: 10, restoredAtMs,
+            messages: numbers.map((n) => ({ id: idOf(n), sentAtMs: BigInt(n), delivered })),
+        }, place);
+        const mine = { author: account.user };
+        await save(database, [
+            received(3), received(8, { type: "waiting" }), turn([11, 8, 1], true), turn([4, 3, 2], false),
+            turn([5], false, mine), turn([6], true, { author: "other" }), turn([8, 7], false, {}, 9n),
+            received(1, { type: "waiting" }), received(5, {}, mine),
+            ...[1, 2, 3, 4, 6, 7, 8, 11].map((n) => received(n)),
+        ]);
+        same(await texts(database), [3, 8, 4, 6, 7, 11].map((n) => `message ${n}`));
+    }));
+
     test("an interrupted step frees the database, and is saved once afterwards", () => withDatabase(async (database) => {
         const other = await Database.open(account);
         const saved = save(database, [received(1), received(2)]);

@@ -9,6 +9,7 @@ extension History {
     /// Takes a message that was decrypted. Each payload counts once.
     package func receive(_ content: Content, hash: MessageID, _ arrival: Arrival) throws {
         let isRead = try advance(arrival.position, in: arrival.conversation).isRead
+        if try EarlierMessages(self).contains(hash, arrival), try !hasRead(hash) { return }
         guard try run("INSERT OR IGNORE INTO payload (hash) VALUES (?)", [hash.data]) > 0 else {
             return try Resends(self).receiveCopy(hash, arrival)
         }
@@ -26,6 +27,7 @@ extension History {
             try erase(arrival.conversation, upTo: arrival.time)
         case .lifetime(let seconds): try setLifetime(seconds, in: arrival.conversation, changedAt: arrival.time)
         case .text where hash.isOfUnencrypted: break
+        case .secondTurn(let turn): return try EarlierMessages(self).receive(turn, arrival)
         case .lifetimes(let lifetimes): return try receive(lifetimes, arrival)
         case .text(_, let marks), .file(_, let marks):
             // A message without a lifetime proves nothing: its author may not know of the change either.
@@ -54,7 +56,7 @@ extension History {
     /// Takes an entry without a payload, or with one that cannot be read.
     package func receive(entry body: Message.Body, hash: MessageID? = nil, _ arrival: Arrival) throws {
         let isRead = try advance(arrival.position, in: arrival.conversation).isRead
-        if let hash, try hasRead(hash) { return }
+        if let hash, try hasRead(hash) || EarlierMessages(self).contains(hash, arrival) { return }
         let placeholder = try hash.flatMap { try self.placeholder(for: $0, arrival) }
         let id = try placeholder ?? insert(hash: hash, arrival)
         try fill(id, with: body, nil, isUnread: hash != nil && !isRead && arrival.author != user)
@@ -149,6 +151,14 @@ extension History {
 }
 
 extension Content {
+    /// Whether it is a control message that the history takes.
+    var isControlOfHistory: Bool {
+        switch self {
+        case .lifetimes, .secondTurn: true
+        default: false
+        }
+    }
+
     /// The entry that this content adds to the history; `nil` for none.
     var body: RoostClient.Message.Body? {
         switch self {

@@ -11,6 +11,14 @@ struct Resends {
         var messages: Set<MessageID> = []
         /// Whether readers may lack something that cannot be repeated.
         var hasLost: Bool = false
+        /// The same messages by conversation, newest first.
+        fileprivate var entries: [Address: [SecondTurn.Entry]] = [:]
+
+        func turns(restoredAt: Int64) -> [SecondTurn] {
+            entries.sorted { $0.key < $1.key }.flatMap {
+                SecondTurn.parts(of: $0.value, restoredAtMs: UInt64(clamping: restoredAt))
+            }
+        }
     }
 
     static let sent: Int = Message.Status.sent.rawValue
@@ -31,7 +39,8 @@ struct Resends {
         // A change has no tick. It has arrived if a later message has.
         var reached: Set<Address> = []
         for message in kept.reversed() where !message.content.isControl {
-            let status: Message.Status? = try row(message.id).flatMap { Message.Status(rawValue: $0["status"] ?? -1) }
+            let row: Row? = try row(message.id)
+            let status: Message.Status? = row.flatMap { Message.Status(rawValue: $0["status"] ?? -1) }
             // The person may have written a failed message again.
             if status == .failed || status == .expired { continue }
             if status == .delivered || status == .read { reached.insert(message.to) }
@@ -41,7 +50,12 @@ struct Resends {
                 !isDelivered || message.hasUncountedReaders
             else { continue }
             let isRepeatable: Bool = try isRepeatable(message)
-            if isRepeatable { choice.messages.insert(message.id) }
+            if isRepeatable {
+                let firstTime: Int64 = row?["time"] ?? time
+                choice.messages.insert(message.id)
+                choice.entries[message.to, default: []].append(
+                    SecondTurn.Entry(id: message.id, sentAtMs: UInt64(clamping: firstTime), isDelivered: isDelivered))
+            }
             if !isDelivered, doubted.contains(time), try !isRepeatable || isLate(message.content, doubted) {
                 choice.hasLost = true
             }

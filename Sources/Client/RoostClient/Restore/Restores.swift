@@ -50,6 +50,7 @@ struct Restores {
 
     /// Call it before the machine gets the frame.
     func receive(_ welcome: ServerFrame.Welcome, _ machine: inout DeviceMachine?) throws {
+        if machine?.encryption.isListed == false { try EarlierMessages(history).noteStart() }
         let own: Known = Known(LostTime(backupAt: welcome.backupAt, restoredAt: welcome.restoredAt, generation: 1))
         // Nodes of release 0.7 name only the own home.
         let named: [Known] = welcome.lostTimes.isEmpty ? [own] : welcome.lostTimes.map(Known.init)
@@ -86,7 +87,7 @@ struct Restores {
             let choice: Resends.Choice = try Resends(history).choose(
                 from: machine?.encryption.keptMessages ?? [], undeliveredSince: hasMissedOne ? 0 : time.start,
                 deliveredSince: time.isRewind ? .max : time.start, doubted: time.doubted)
-            machine?.sendAgain(choice.messages)
+            machine?.sendAgain(choice.messages, behind: choice.turns(restoredAt: time.end))
             hasLost = hasLost || choice.hasLost
         }
         return hasLost

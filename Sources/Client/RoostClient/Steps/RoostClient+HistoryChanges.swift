@@ -26,7 +26,7 @@ extension RoostClient {
             let mayWrite = machine.map { $0.encryption.hasAccepted(other) && !$0.encryption.isBlocked(other) } ?? false
             try history.receiveNewIdentity(of: other.text, groups: groups.map(\.text), mayWrite: mayWrite)
         case .show(let message, _) where message.content.isControl:
-            if case .lifetimes = message.content {
+            if message.content.isControlOfHistory {
                 try history.receive(message.content, hash: message.id, Arrival(message.place, reader: user))
             } else if message.place.to == Address(user) {
                 try witness(message.content, from: message.place.from, in: history)

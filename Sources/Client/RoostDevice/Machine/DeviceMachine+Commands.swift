@@ -98,8 +98,8 @@ extension DeviceMachine {
     }
 
     /// The nodes may have lost these messages. Call it before their `welcome` is passed on, so that no retry overtakes.
-    public mutating func sendAgain(_ messages: Set<MessageID>) {
-        let (recipients, actions) = encryption.sendAgain(messages)
+    public mutating func sendAgain(_ messages: Set<MessageID>, behind turns: [SecondTurn] = []) {
+        let (recipients, actions) = encryption.sendAgain(messages, behind: turns)
         session.state.outbound.removeAll { Address($0.to).map(recipients.contains) == true }
         perform(actions)
     }

@@ -45,8 +45,15 @@ struct Draft: Equatable, Sendable {
     /// Whether it is for the whole conversation, not for single devices.
     var isComposed: Bool { only == nil && slots == nil }
     var isForAllMembers: Bool { to.isGroup && isComposed }
+    /// Whether it is a ``SecondTurn``. No other control message takes the turn of the copies.
+    var isAhead: Bool { isControl && turn == .again }
     var isWithdrawable: Bool { posted == nil && turn == .first }
     var isReport: Bool { only?.isEmpty == true && content.bytes.first == Report.format }
+
+    /// The order of sending.
+    static func precedes(_ left: Draft, _ right: Draft) -> Bool {
+        (left.isAhead ? 0 : 1, left.id) < (right.isAhead ? 0 : 1, right.id)
+    }
 
     /// The seed to use again. Readers would raise an alarm for a view that no longer `fits`.
     func keptSeed(if fits: (ChainView) -> Bool) -> PayloadSeed? {

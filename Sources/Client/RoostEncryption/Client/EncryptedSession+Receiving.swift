@@ -117,7 +117,7 @@ extension EncryptedSession {
         case .resend(let ids): resend(ids, to: incoming.writer, in: nil, now: now)
         case .resent(let id, let json, let to): replace(id, json, to: to, from: incoming.place.from, in: nil, now: now)
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .lifetimes, .erasure, .fileRequest, .fileAnswer,
-            .latestRequest, .latestAnswer, .unknown:
+            .latestRequest, .latestAnswer, .secondTurn, .unknown:
             output.transaction.append(.show(Message(id: id, place: incoming.place, content: content)))
             noteTalk(incoming.place, now: now)
         }

@@ -7,9 +7,8 @@ extension EncryptedSession {
         let asked = Set(unread.filter { $0.tries > 0 && now < $0.nextTryAt ?? 0 }.map(\.incoming.repairPeer))
         for index in unread.indices {
             guard let message = unread[index].message, let at = unread[index].nextTryAt, now >= at else { continue }
-            if awaitsAuthor(of: unread[index], now: now) || !canAsk(for: unread[index].incoming.place, now: now) {
-                continue
-            }
+            if awaitsAuthor(of: unread[index], now: now) { continue }
+            guard canAsk(for: unread[index].incoming.place, now: now) else { continue }
             let writer = unread[index].incoming.repairPeer
             guard !asked.contains(writer), due[writer, default: []].count < Content.listMax else { continue }
             unread[index].tries += 1
@@ -38,8 +37,7 @@ extension EncryptedSession {
     /// A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
     private func canAsk(for place: Incoming.Place, now: WallTime) -> Bool {
         let lacksChain: Bool = keys[place.from].chain.entries.isEmpty && isFetching(place.from)
-        return people[place.from]?.isUndecided != true && !lacksChain
-            || now.since(place.sentAt) >= SentCopy.lifetime
+        return people[place.from]?.isUndecided != true && !lacksChain || now.since(place.sentAt) >= SentCopy.lifetime
     }
 
     private mutating func write(_ content: Content, to peer: RepairPeer, only: [DeviceID], renews: Bool = false) {
@@ -55,14 +53,16 @@ extension EncryptedSession {
     public var keptMessages: [KeptMessage] { copies.messages(keys) }
 
     /// How many messages wait to be sent again.
-    public var repeatCount: Int { drafts.count { $0.turn == .again } }
+    public var repeatCount: Int { drafts.count { $0.turn == .again && !$0.isAhead } }
 
     /// The nodes may have lost these messages, and any sender key. Call it before the connection begins.
     ///
     /// - Returns: The recipients whose streams must be dropped with all bodies, which are posted again in order.
-    public mutating func sendAgain(_ messages: Set<MessageID>) -> (recipients: Set<Address>, actions: [Action]) {
+    public mutating func sendAgain(
+        _ messages: Set<MessageID>, behind turns: [SecondTurn] = []
+    ) -> (recipients: Set<Address>, actions: [Action]) {
         keys.retireSendingKeys()
-        drafts = copies.merging(messages, into: drafts)
+        drafts = copies.merging(messages, into: drafts + copies.drafts(for: turns) { takeID() })
         let recipients: Set<Address> = Set(drafts.filter { $0.turn == .again }.map(\.to))
         for index in drafts.indices where recipients.contains(drafts[index].to) {
             drafts[index].takeBack()

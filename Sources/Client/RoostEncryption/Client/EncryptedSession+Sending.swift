@@ -181,7 +181,7 @@ extension EncryptedSession {
         guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return }
         drop(index)
         if let copy = copies.copy(for: draft) { return output.transaction.append(.notSentAgain(copy.message)) }
-        if draft.isComposed { output.transaction.append(.undeliverable(draft.id, to: draft.to)) }
+        if draft.isComposed, !draft.isAhead { output.transaction.append(.undeliverable(draft.id, to: draft.to)) }
     }
 
     /// Deletes a draft that is not encrypted; `nil` if there is no such draft.

@@ -28,6 +28,10 @@ struct SentCopy: Equatable, Sendable {
     /// Release 0.7 kept none.
     var source: Source?
 
+    func wasWritten(to users: [UserName]) -> Bool {
+        Set(users).isSubset(of: Set(readers).subtracting(source?.latecomers ?? []).map(\.user))
+    }
+
     /// Those to whom it was written, and who are no longer in its group.
     func formerMembers(_ keys: KeyStore) -> [UserName] {
         guard let members = keys.members(of: to)?.members else { return [] }
@@ -194,7 +198,21 @@ struct SentCopies: Equatable, Sendable {
                 id: source.draft, to: copy.to, content: copy.content, isControl: false,
                 lifetimeSeconds: Content(copy.content.bytes).lifetimeSeconds, seed: source.seed, turn: .again)
         }
-        return (drafts + again).sorted { $0.id < $1.id }
+        return (drafts + again).sorted(by: Draft.precedes)
+    }
+
+    /// The drafts that go ahead of copies. Each has the conversation of the messages that it names.
+    func drafts(for turns: [SecondTurn], takeID: () -> EncryptedSession.DraftID) -> [Draft] {
+        turns.compactMap { turn in
+            guard let copy = all.first(where: { $0.message == turn.messages.first?.id }) else { return nil }
+            do throws(Refused) {
+                let json: SecretBytes = SecretBytes(try Content.secondTurn(turn).json())
+                return Draft(
+                    id: takeID(), to: copy.to, content: json, isControl: true, lifetimeSeconds: 0, turn: .again)
+            } catch {
+                return nil  // The copies arrive without it.
+            }
+        }
     }
 
     /// The copy from which a draft comes.
@@ -205,7 +223,9 @@ struct SentCopies: Equatable, Sendable {
     /// A copy leaves only under its id, and only if all who would get it were meant to.
     func allow(_ draft: Draft, with seed: PayloadSeed?, for users: [UserName]) -> Bool {
         guard draft.turn == .again else { return true }
-        guard seed != nil, let copy = copy(for: draft), let source = copy.source else { return false }
-        return Set(users).isSubset(of: Set(copy.readers).subtracting(source.latecomers).map(\.user))
+        guard draft.isAhead else { return seed != nil && copy(for: draft)?.wasWritten(to: users) == true }
+        guard case .secondTurn(let turn) = Content(draft.content.bytes) else { return false }
+        let named: Set<MessageID> = Set(turn.messages.map(\.id))
+        return all.contains { named.contains($0.message) && $0.wasWritten(to: users) }
     }
 }

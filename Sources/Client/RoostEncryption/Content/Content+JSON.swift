@@ -39,6 +39,7 @@ private struct ContentFields: Codable {
         case type, text, about, forwarded, lifetimeS, id, ids, key, size, name, mediaType, preview, durationMs, waveform
         case keys, lists, people, content, gone, to, chats, chat, changedAtMs, note
         case group, user, device, chain, n, `public`, version, hash, beforeMs
+        case restoredAtMs, messages, sentAtMs, delivered
     }
 
     private enum Kind: String, Encodable {
@@ -49,6 +50,7 @@ private struct ContentFields: Codable {
         case fileAnswer = "file answer"
         case latestRequest = "latest request"
         case latestAnswer = "latest answer"
+        case secondTurn = "second turn"
     }
 
     init(content: Content) {
@@ -94,6 +96,11 @@ private struct ContentFields: Codable {
             case .answer: .answer
             case .latestRequest: .latestRequest(beforeMs: try fields.long(.beforeMs))
             case .latestAnswer: .latestAnswer(try fields.message(.id))
+            case .secondTurn:
+                .secondTurn(
+                    SecondTurn(
+                        restoredAtMs: try fields.long(.restoredAtMs),
+                        messages: try fields.list([TurnFields].self, .messages).map(\.entry)))
             case .verified: .verified(try fields.list([VerifiedPerson].self, .people))
             case .lostIdentities: .lostIdentities(try fields.list([VerifiedPerson].self, .people))
             case .groupKeys: .groupKeys(try GroupKeys(fields))
@@ -150,6 +157,10 @@ private struct ContentFields: Codable {
         case .latestAnswer(let id):
             try write(.latestAnswer)
             try fields.encode(Data(id.bytes), forKey: .id)
+        case .secondTurn(let turn):
+            try write(.secondTurn)
+            try fields.encode(String(turn.restoredAtMs), forKey: .restoredAtMs)
+            try fields.encode(turn.messages.map(TurnFields.init), forKey: .messages)
         case .verified(let people):
             try write(.verified)
             try fields.encode(people, forKey: .people)
@@ -287,6 +298,25 @@ private struct LifetimeFields: Codable {
         try fields.encode(lifetime.chat.text, forKey: .chat)
         try fields.encode(lifetime.seconds, forKey: .lifetimeS)
         try fields.encode(String(lifetime.changedAt), forKey: .changedAtMs)
+    }
+}
+
+private struct TurnFields: Codable {
+    let entry: SecondTurn.Entry
+
+    init(entry: SecondTurn.Entry) { self.entry = entry }
+
+    init(from decoder: any Decoder) throws {
+        let fields: FieldReading = try decoder.container(keyedBy: ContentFields.Field.self)
+        entry = SecondTurn.Entry(
+            id: try fields.message(.id), sentAtMs: try fields.long(.sentAtMs), isDelivered: try fields.flag(.delivered))
+    }
+
+    func encode(to encoder: any Encoder) throws {
+        var fields: FieldWriting = encoder.container(keyedBy: ContentFields.Field.self)
+        try fields.encode(Data(entry.id.bytes), forKey: .id)
+        try fields.encode(String(entry.sentAtMs), forKey: .sentAtMs)
+        try fields.encode(entry.isDelivered, forKey: .delivered)
     }
 }
 

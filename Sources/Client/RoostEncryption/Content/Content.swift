@@ -42,6 +42,8 @@ public enum Content: Equatable, Sendable {
     case latestRequest(beforeMs: UInt64)
     /// Names that message.
     case latestAnswer(MessageID)
+    /// After a restore: names the messages that follow for the second time.
+    case secondTurn(SecondTurn)
     /// Made by a newer app, or invalid.
     case unknown
 
@@ -83,7 +85,7 @@ public enum Content: Equatable, Sendable {
     public var isControl: Bool {
         switch self {
         case .answer, .groupKeys, .verified, .lifetimes, .fileRequest, .fileAnswer, .resend, .resent: true
-        case .latestRequest, .latestAnswer, .lostIdentities: true
+        case .latestRequest, .latestAnswer, .lostIdentities, .secondTurn: true
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .unknown: false
         }
     }
@@ -93,7 +95,7 @@ public enum Content: Equatable, Sendable {
         switch self {
         case .erasure, .groupKeys, .verified, .lostIdentities, .resend, .resent, .latestRequest, .latestAnswer: false
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .unknown: true
-        case .answer, .lifetimes, .fileRequest, .fileAnswer: true
+        case .answer, .lifetimes, .fileRequest, .fileAnswer, .secondTurn: true
         }
     }
 

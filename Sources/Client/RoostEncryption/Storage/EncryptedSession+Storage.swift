@@ -59,6 +59,7 @@ extension Draft: StoredValue {
         if try reader.readBool() { slots = try reader.readList() }
         version = try reader.readUInt32()
         posted = try reader.readOptional()
+        if isControl, isComposed, case .secondTurn = Content(content.bytes) { turn = .again }
         guard reader.left > 0 else { return }
         seed = try reader.read(PayloadSeed.self)
         turn = try ByteReader.require(Turn(rawValue: try reader.readByte()), "turn")

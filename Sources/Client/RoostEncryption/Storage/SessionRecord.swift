@@ -135,7 +135,7 @@ extension EncryptedSession {
             }
             try reader.finish()
         }
-        drafts.sort { $0.id < $1.id }
+        drafts.sort(by: Draft.precedes)
         unread.sort { $0.id < $1.id }
         groupItems = groupItems.mapValues { $0.sorted { $0.id < $1.id } }
         copies = SentCopies(sent)

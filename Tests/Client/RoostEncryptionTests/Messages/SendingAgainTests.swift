@@ -48,6 +48,17 @@ import Testing
         #expect(alice.session.keptMessages.count { $0.id == lost } == 1 && bob.session.failures.isEmpty)
     }
 
+    @Test(arguments: [false, true])
+    func `the list of copies goes ahead of them, also after a restart`(isInGroup: Bool) throws {
+        let lost = try lose(to: isInGroup ? server.address : Address(bob.user))
+        let turns = SecondTurn.parts(of: [SecondTurn.Entry(id: lost, sentAtMs: 1, isDelivered: true)], restoredAtMs: 2)
+        try server.pass(to: alice) { session, _, _ in session.sendAgain([lost], behind: turns).actions }
+        try server.restart(alice) {}
+        try server.wait(seconds: 1)
+        let contents = bob.actions.compactMap { if case .show(let shown) = $0 { shown.content } else { nil } }
+        #expect(contents == [.secondTurn(turns[0]), .text("lost")])
+    }
+
     @Test func `it gives up a number that the nodes have refused`() throws {
         let lost = try lose(to: Address(bob.user))
         server.confirms = false
