@@ -38,7 +38,7 @@ export async function admit(state, { id, to, turn, seed, aheadOf }, users, compa
     if (turn !== "again") return fits ? { seed } : {};
     const copy = state.copies.get(id);
     for (const user of copy ? formerMembers(state, copy) : []) {
-        if (state.mayRepeat(`left ${to} ${user}`, day)) state.tell(to, user, { event: "readerLeft" });
+        if (state.mayRepeat(`left ${to} ${user}`, Infinity)) state.tell(to, user, { event: "readerLeft" });
     }
     const isForAll = (aheadOf ?? [id]).map((one) => state.copies.get(one)).some((one) => {
         const readers = new Set(one?.readers.filter((user) => !one.latecomers?.includes(user)));
