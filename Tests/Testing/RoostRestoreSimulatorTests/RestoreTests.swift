@@ -7,7 +7,7 @@ import Testing
 struct RestoreTests {
     @Test(arguments: [false, true]) func `people go on after a restore`(hasRegions: Bool) {
         var (rescued, lost) = (0, 0)
-        for seed: UInt64 in 1...4 {
+        for seed: UInt64 in 1...5 {
             let report = RestoreSimulation(seed: seed, hasRegions: hasRegions).run()
             #expect(report.violation == nil, "roost-sim restores \(hasRegions ? "--regions " : "")--trace \(seed)")
             (rescued, lost) = (rescued + report.rescued, lost + report.lost)

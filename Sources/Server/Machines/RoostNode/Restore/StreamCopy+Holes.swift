@@ -8,10 +8,11 @@ extension StreamCopy {
         let marks = watermarks.filter(\.reader.isDoneForMailbox)
         // The only device of a group's mailbox deletes what it has finished.
         let gone = marks.filter { isOfGroupMailbox || $0.reader.device == nil }.map(\.upTo).max() ?? 0
-        let top = marks.map(\.upTo).reduce(lost.last?.upTo ?? 0, max)
+        let top = marks.map(\.upTo).reduce(sender.isGroup ? 0 : lost.last?.upTo ?? 0, max)
         var runs = lost
         var next = gone.next
-        for number in pending where number >= next {
+        // A group must hear of what no device has got, or it would count the member. Closing such a gap tells it.
+        for number in pending where number >= next && (number <= top || !sender.isGroup) {
             if number > next { runs.append(Lost(from: next, upTo: number.previous)) }
             next = number.next
         }

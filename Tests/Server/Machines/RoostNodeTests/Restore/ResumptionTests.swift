@@ -46,6 +46,17 @@ struct ResumptionTests {
         #expect(items == [.stream(user, stream)])
     }
 
+    @Test func `what no device has got of a group stays a gap, whose closing is reported`() throws {
+        let user = try #require(Address("bob"))
+        var stream = StreamCopy(
+            key: StreamKey(device: 1, stream: 1), sender: group,
+            watermarks: [.init(by: .deleted, upTo: 2), .init(by: .device(5), upTo: 4)],
+            lost: [.init(from: 8, upTo: 8)], pending: [7, 11])
+        let items = adjusted([.stream(user, stream)], of: user, at: time)
+        stream.lost.insert(.init(from: 3, upTo: 4), at: 0)
+        #expect(items == [.stream(user, stream)])
+    }
+
     @Test func aSecondRestoreOfOneBackupUsesNoNumberAndNoVersionAgain() throws {
         let saved = try list(of: 2).encode()
         let (first, second) = (values(saved, of: group, at: time), values(saved, of: group, at: time + .seconds(60)))
