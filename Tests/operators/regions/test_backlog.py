@@ -4,8 +4,9 @@ import base64
 import re
 
 from harness import regions
-from harness.operating import admin_request
+from harness.operating import admin_request, finish
 from harness.waiting import wait_for
+from operators.restoring.case import admin
 from push.device import Device, frame
 
 from .globe import Globe, write
@@ -44,7 +45,7 @@ class TwoRegions(Globe):
             while len(texts) < len(numbers):
                 message = frame(socket, "message")
                 write(socket, ack={"device": message["device"], "stream": message["stream"], "upTo": message["n"]})
-                if base64.b64decode(message["body"]).startswith(b"egg"):
+                if base64.b64decode(message.get("body", "")).startswith(b"egg"):
                     texts.append(message["body"])
         self.assertEqual(texts, [body(number) for number in numbers])
         return f"{self.group}:{message['device']}:{message['stream']}:{message['n']}"
@@ -83,15 +84,17 @@ class BeforeFinalizing(TwoRegions):
         self.asia.wait_until_ready()
         self.receives(self.priya, range(1, 551))
 
-    def test_the_window_waits_and_no_backlog_can_move_in(self):
-        refusal = self.operate(self.europe, "region", "close", "asia", "--into", "europe", "--yes", code=1)
-        self.assertIn("roost upgrade finalize", refusal)
+    def test_the_window_waits_and_no_group_can_move(self):
+        for name, into in ("asia", "europe"), ("europe", "asia"):
+            refusal = self.operate(self.europe, "region", "close", name, "--into", into, "--yes", code=1)
+            self.assertIn("roost upgrade finalize", refusal)
         self.fill_the_window()
         self.catch_up()
 
     def test_finalizing_turns_the_window_into_a_backlog(self):
         self.fill_the_window()
-        self.operate(self.europe, "upgrade", "finalize", "--yes")
+        said = finish(self.roost, "upgrade", "finalize", "--yes", "--data", self.europe.folder / "data")
+        self.assertIn("asia may run an older release", said.stderr)
         wait_for("the removal", self.is_in_force)
         self.catch_up()
 
@@ -118,6 +121,26 @@ class Backlog(TwoRegions):
         self.receives(self.ravi, range(1, 551))
         wait_for("both ticks", lambda: self.reached(last) == {jonas.name, self.priya.name})
         wait_for("the end of the backlog", lambda: self.pending() == 0)
+
+    def test_a_message_disappears_from_the_backlog_and_gets_no_tick(self):
+        jonas = Device(self.europe)
+        self.asia.kill()
+        large = base64.b64encode(bytes(30_000)).decode()
+        self.ada.send(self.group, body=large, lifetimeS=1)
+        wait_for("its number", lambda: admin(self.europe, f"queue?user={self.ada.name}")["messages"] == 2)
+        self.send([1])
+        last = self.receives(self.ada, [1])
+        # This one expires later, on the same node.
+        jonas.send(self.ada.name, body=large, lifetimeS=2)
+        wait_for("both have expired", lambda: admin(self.europe, f"queue?user={self.ada.name}")["bytes"] < 30_000)
+        self.asia.start()
+        self.asia.wait_until_ready()
+        self.receives(self.priya, [1])
+        wait_for("the tick of the next one", lambda: self.reached(last) == {self.priya.name})
+        stream, number = last.rsplit(":", 1)
+        wait_for("no tick", lambda: self.reached(f"{stream}:{int(number) - 1}") == set())
+        crossed = re.findall(r'roost_region_bytes_total\S*"group"\S* (\d+)', admin_request(self.asia, "/metrics"))
+        self.assertIn(sum(map(int, crossed)), range(1, 30_000))
 
     def test_an_unlink_drops_the_backlog(self):
         self.asia.kill()

@@ -13,6 +13,7 @@ from harness.certificates import Authority
 from harness.waiting import PATIENCE, wait_for
 from operators.restoring.case import TUS, admin, ask, copies, upload
 from operators.single_sign_on.provider import CLIENT, SECRET, Provider
+from operators.test_rewinds import CutLogs
 from push.device import frame
 from push.services import encode
 
@@ -123,7 +124,11 @@ class Closing(Globe):
         for node, name in (asia, "late"), (europe, "free"):
             self.assertEqual(post(node, "users", name=name, password=PASSWORD), "UNAVAILABLE")
         terms = TUS | {"Upload-Length": 9, "Upload-Metadata": f"id {base64.b64encode(files[0].encode()).decode()}"}
-        self.assertEqual(ask(asia, "POST /v1/media", ada.token, headers=terms).status, 503)
+        refused = ask(asia, "POST /v1/media", ada.token, headers=terms)
+        for answer in refused, ask(asia, "POST /v1/groups", bob.token, body={"name": "owls"}):
+            self.assertEqual(answer.status, 503)
+            self.assertIn("being closed: try it in region europe", str(answer.json))
+        wait_for("the notice", lambda: "asia is being closed" in str(admin(europe, "overview")["problems"]), 0.3)
         self.assertIn("being closed", self.operate(asia, "user", "move", "ada", "--region", "asia", code=1))
         self.assertIn("being closed", self.operate(asia, "region", "close", "europe", "--into", "asia", code=1))
         early = person(europe, "early")
@@ -165,6 +170,18 @@ class Closing(Globe):
         self.ada.send(self.group)
         with self.bob.session() as socket:
             wait_for("the message", lambda: frame(socket, "message")["body"] == "aGk=")
+
+    def test_a_group_does_not_begin_again_for_a_rewind_of_its_next_home(self):
+        self.begin()
+        point = CutLogs([self.europe])
+        person(self.europe, "lost")
+        point.strike()
+        regions.wait_until_linked([self.europe, self.asia])
+        self.close()
+        with self.ada.session() as socket:
+            send(socket, self.group, 1)
+            wait_for("the message", lambda: frame(socket, "message")["body"] == body(1))
+        self.assertEqual(admin(self.europe, f"group?group={self.group}")["version"], 1)
 
     def test_a_damaged_file_keeps_it_from_counting_as_empty(self):
         self.begin()

@@ -108,7 +108,11 @@ class LostRegion(Globe):
         self.assertEqual(later["lostFrom"], lost["n"])
 
     def test_a_restored_group_counts_nobody_for_a_message_that_it_has_lost(self):
-        self.talk_across_a_restore(found(self.bob, self.ada))
+        group = found(self.bob, self.ada)
+        later, lost = self.talk_across_a_restore(group)
+        self.operate(self.europe, "region", "close", "asia", "--into", "europe", "--yes")
+        with self.ada.session() as author:
+            self.assertLess(counts(author, group, {"later": later, "lost": lost}, later=2)["lost"], 2)
 
     def test_a_terminal_that_stays_connected_sends_again_what_the_other_region_has_lost(self):
         chats = "west", "east", "kim"
@@ -212,9 +216,18 @@ class LostRegion(Globe):
         self.release(self.asia, "bob")
         west = found(self.ada, person(self.asia, "bob"))
         self.ada.request("PUT", "/v1/contacts/bob", {})
+        self.asia.kill()
+        say(self.ada, west, "for the later one")
         self.come_back()
         self.assertEqual(self.bob.request("GET", f"/v1/groups/{west}"), "UNKNOWN_GROUP")
         self.assertEqual(self.ada.request("GET", "/v1/contacts")["contacts"], [])
+        # A backlog would arrive before the first event of a new membership.
+        self.ada.request("PUT", f"/v1/groups/{west}/members/bob")
+        wait_for("the event", lambda: admin(self.asia, "queue?user=bob")["messages"])
+        (since,) = (m["since"] for m in admin(self.europe, f"group?group={west}")["members"] if m["user"] == "bob")
+        with self.bob.session() as socket:
+            self.assertEqual(int(frame(socket, "message")["stream"]), since)
+        self.assertEqual(admin(self.asia, "queue?user=bob")["messages"], 1)
         rightful = found(self.ada, self.bob)
         self.come_back()
         self.assertEqual(members(self.ada, rightful), ["ada", "bob"])
@@ -401,15 +414,21 @@ class LostRegion(Globe):
 
     def test_a_next_holder_inherits_nothing_if_the_region_with_the_earlier_backup_is_linked_first(self):
         africa = self.add_africa()
-        east = found(self.bob, person(africa, "sam"))
-        self.bob.request("PUT", "/v1/contacts/sam", {})
+        east = found(self.bob, person(africa, "sam"), person(africa, "kim"))
+        for name in "sam", "kim":
+            self.bob.request("PUT", f"/v1/contacts/{name}", {})
         self.back_up()
         self.release(africa, "sam")
         person(africa, "sam")
+        self.restore(self.asia)
+        self.operate(self.europe, "region", "unlink", "asia", "--yes")
+        wait_until_linked([self.europe, africa])
+        # This name changes hands between asia's restore and its link.
+        self.release(africa, "kim")
+        person(africa, "kim")
         self.operate(africa, "backup", africa.folder / "backups")
-        for node in self.asia, africa:
-            self.restore(node)
-        self.operate(self.europe, "region", "unlink", "asia,africa", "--yes")
+        self.restore(africa)
+        self.operate(self.europe, "region", "unlink", "africa", "--yes")
         self.link(self.europe, self.asia, "asia")
         self.link(self.europe, africa, "africa")
         wait_until_linked([self.europe, self.asia, africa])

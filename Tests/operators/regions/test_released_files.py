@@ -1,4 +1,4 @@
-"""The files of a name that is given out again."""
+"""Files that must go in all regions: deleted ones, and those of a name that is given out again."""
 
 import hashlib
 import itertools
@@ -6,7 +6,7 @@ import time
 
 from harness import nodes
 from harness.regions import wait_until_linked
-from harness.waiting import PATIENCE
+from harness.waiting import PATIENCE, wait_for
 from operators.restoring.case import ask, copies, upload
 
 from .globe import Globe, person
@@ -27,6 +27,26 @@ class ReleasedFiles(Globe):
     def release(self, node, name):
         for verb in "delete", "release":
             self.operate(node, "user", verb, name, "--yes")
+
+    def test_a_region_that_has_missed_a_deletion_stops_serving_its_copy(self):
+        europe, asia = (self.enterContext(self.cluster(place)).nodes[0] for place in range(2))
+        self.link(europe, asia, "asia", "--own-name", "europe")
+        wait_until_linked([europe, asia])
+        ada, bob = person(europe, "ada"), person(asia, "bob")
+        deleted, kept = (upload(asia, bob.token, nodes.random_file(self.folder, size)) for size in (9, 10))
+
+        def status(file):
+            return ask(europe, f"GET /v1/media/{file}", ada.token).status
+
+        wait_for("the copies", lambda: all(status(file) == 200 and copies([europe], file) for file in (deleted, kept)))
+        europe.kill()
+        self.assertIsNone(bob.request("DELETE", f"/v1/media/{deleted}"))
+        europe.start()
+        europe.wait_until_ready()
+        wait_until_linked([europe, asia])
+        wait_for("the deletion", lambda: status(deleted) != 200 and not copies([europe], deleted), 0.2)
+        self.assertEqual(ada.request("GET", f"/v1/media/{deleted}"), "MEDIA_GONE")
+        self.assertEqual(status(kept), 200)
 
     def test_the_former_holders_files_go_and_the_next_ones_stay(self):
         europe, asia = (self.enterContext(self.cluster(place)).nodes[0] for place in range(2))

@@ -53,6 +53,7 @@ struct UpgradeCommand: AsyncParsableCommand {
             let before = report.clusterVersion
             if let version = report.canFinalizeTo {
                 if !json { print("After this, releases that do not support version \(version) refuse to start.") }
+                await RegionRemarks(node: node).printOlder(than: version)
                 if !yes { try ChangeOptions.ask() }
                 _ = try await node.post(
                     UpgradeCommand.path + "/finalize", ["version": version], answerSeconds: Finalize.answerSeconds,

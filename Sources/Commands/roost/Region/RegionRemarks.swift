@@ -35,6 +35,21 @@ struct RegionRemarks {
         }
     }
 
+    /// Names the regions that are not known to support a cluster version.
+    func printOlder(than version: Int) async {
+        do {
+            for region in try await node.get("/admin/v1/regions", as: RegionsAnswer.self).regions
+            where !region.own && !region.retired && region.highestVersion ?? 0 < version {
+                let verb: String = region.highestVersion == nil ? "may run" : "runs"
+                Output.warning("Warning: Region \(region.name) \(verb) an older release. Upgrade all regions first.")
+            }
+        } catch ClientError.refused(_, status: 404, _, _) {
+            // A release without this resource has no regions.
+        } catch {
+            Output.warning("Warning: Not checked: the releases of other regions. \(error)")
+        }
+    }
+
     /// `nil` comes from release 0.7.
     static func print(_ comparison: SignUpComparison?) {
         let older: String = "This node's release cannot ask the regions who may sign up: see `roost sign-up` in each."

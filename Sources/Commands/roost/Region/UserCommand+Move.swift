@@ -24,6 +24,7 @@ extension UserCommand {
             let end: ContinuousClock.Instant = .now + (try TargetOptions.limit(ofWait: wait))
             var answer: HomeAnswer = try await user.node.post(
                 "/admin/v1/user/move", ["user": user.name, "region": region], answerSeconds: 30, as: HomeAnswer.self)
+            if let warning = answer.warning { Output.warning("Warning: \(warning)") }
             while !detach, answer.movingTo == region {
                 guard .now < end else {
                     throw Refused(

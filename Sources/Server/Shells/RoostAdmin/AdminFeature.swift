@@ -52,6 +52,6 @@ extension Response {
     package static func detached(_ make: @escaping @Sendable () async throws -> some Encodable & Sendable) async throws
         -> Response
     {
-        try await Task.detached { json(try await make()) }.value
+        try await Task.detached { json(try await ClosingRefusal.explaining(make)) }.value
     }
 }

@@ -103,14 +103,16 @@ extension AccountTable {
         var read: [StreamNumber] = []
         var lost: [NumberRuns] = []
         var positions = MemberPositions()
-        if restoration != nil {
+        let members: [Group.Member] = self.list(of: group)?.presentMembers ?? []
+        let renewal: GroupVersion? = MemberPositions.renewal(of: members) ?? restoration?.groupVersion
+        if renewal != nil {
             for (key, entry) in known { positions.note(entry.progress, of: key.reader, on: key.stream.stream) }
         }
-        for member in self.list(of: group)?.presentMembers ?? [] where member.firstNumber > 0 {
+        for member in members where member.firstNumber > 0 {
             let key = ReceiptTable.Key(stream: .ofGroup(group, since: member.since), reader: member.address)
             let progress = known[key]?.progress
             // A membership from a backup goes on, so its earlier messages may still wait.
-            let goesOn: Bool = member.since == restoration?.groupVersion
+            let goesOn: Bool = member.since == renewal
             let floor = goesOn ? 0 : member.firstNumber.previous
             delivered.append(max(progress?.deliveredUpTo ?? 0, floor))
             read.append(max(progress?.readUpTo ?? 0, floor))

@@ -66,8 +66,8 @@ package struct LossReporter: Sendable {
     package mutating func noteLoss(
         from: StreamNumber, upTo: StreamNumber, _ key: StreamKey, sender: Address, user: Address
     ) {
-        // Copies of a device's own messages have no sender who waits to be told.
-        guard !key.isCopy, let run = NumberRuns.Run(from: from, upTo: upTo) else { return }
+        // Copies of a device's own messages have no sender who waits to be told. Neither has a group's backlog.
+        guard !key.isCopy, sender.kind != .part, let run = NumberRuns.Run(from: from, upTo: upTo) else { return }
         if expired.last?.reader == user, expired.last?.key == key, expired[expired.count - 1].numbers.hasRoom {
             expired[expired.count - 1].numbers.insert(run)
         } else {

@@ -7,7 +7,16 @@ import RoostRing
 package struct MemberPositions {
     private var streams: [Address: [(id: StreamID, progress: ReceiptProgress)]] = [:]
 
+    /// Only the clock gives a version this high.
+    private static let restoredVersions: Range<UInt64> = 1 << 24..<1 << 32
+
     package init() {}
+
+    /// The version at which a restore has renewed memberships, in whichever region: they are the oldest. If all of
+    /// them have ended, it is a later one, from before which no member awaits a tick.
+    static func renewal(of members: [Group.Member]) -> GroupVersion? {
+        members.lazy.map(\.since).min().flatMap { restoredVersions.contains($0.rawValue) ? $0 : nil }
+    }
 
     package mutating func note(_ progress: ReceiptProgress, of member: Address, on stream: StreamID) {
         streams[member, default: []].append((stream, progress))
@@ -31,9 +40,9 @@ package struct MemberPositions {
         return numbers
     }
 
-    /// The first number of a stream that an earlier restore has begun. Only the clock gives a version this high.
+    /// The first number of a stream that an earlier restore has begun.
     private static func start(of stream: StreamID) -> StreamNumber {
-        guard (1 << 24..<1 << 32).contains(stream.rawValue) else { return 0 }
+        guard restoredVersions.contains(stream.rawValue) else { return 0 }
         return StreamNumber(clamping: stream.rawValue * Restoration.numbersPerSecond)
     }
 }

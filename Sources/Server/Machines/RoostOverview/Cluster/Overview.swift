@@ -21,6 +21,7 @@ package struct Overview: Codable, Sendable {
     /// The other regions.
     package var regions: [RegionFigures]?
     package var signUp: SignUpComparison?
+    package var closing: RegionClosing?
     package var severity = Severity.ok
     package var headline: String = ""
     /// The worst first, and causes before their symptoms.

@@ -30,6 +30,20 @@ extension Diagnosis {
         return explained(finding, by: region)
     }
 
+    var regionClosing: Finding? {
+        guard let closing = view.closing else { return nil }
+        let (name, into): (String, String) = (Words.argument(closing.region), Words.argument(closing.into))
+        return Finding(
+            kind: .regionClosing, severity: .notice,
+            cause: "the region \(closing.region) is \(closing.isEmpty ? "closed and empty" : "being closed")",
+            effect: "it takes no sign-ups, new groups or uploads",
+            advice: closing.isEmpty
+                ? "back up \(closing.into), stop the nodes of \(closing.region), and in \(closing.into) run"
+                : "if the command has ended, repeat",
+            command: closing.isEmpty ? "roost region unlink \(name)" : "roost region close \(name) --into \(into)",
+            hint: "`roost region close \(name) --cancel` opens it again.")
+    }
+
     /// Only a notice, because operators may want the difference.
     var regionSignUp: Finding? {
         guard let rules = view.signUp else { return nil }

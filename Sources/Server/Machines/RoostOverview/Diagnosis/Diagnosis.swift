@@ -16,7 +16,7 @@ struct Diagnosis {
         guard view.ring != nil else { return [noCluster] }
         let generations = GenerationDiagnosis(members: members)
         let singles: [Finding?] = [
-            generations.isReplaced ? nil : absence, generations.finding, regionSignUp,
+            generations.isReplaced ? nil : absence, generations.finding, regionClosing, regionSignUp,
             brokenLink, slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk, diskFilling,
             damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup, fewCopies,
             regionAway, regionLink, dataLost, clockJump, damagedFiles, unreadable, lossNotStored,

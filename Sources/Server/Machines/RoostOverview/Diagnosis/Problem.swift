@@ -23,7 +23,7 @@ struct Finding {
         case noCluster, partition, noMajority, restore, nodeAway, brokenLink, diskFull, lossNotStored, slowDisk
         case dataLost, unreadable, damage, damagedFiles, memoryFull
         case regionAway, regionLink, wrongClock, clockJump, mediaFull, s3, push, reconnectStorm, slowNode, slowSent
-        case backupFailed, backupLacks, backupTarget, backupWarns, backupLags, regionSignUp
+        case backupFailed, backupLacks, backupTarget, backupWarns, backupLags, regionClosing, regionSignUp
         case diskFilling, certificate, epochs, oldBackup, drain, move, settings, noBackup, backupOnNodeDisk, fewCopies
     }
 
@@ -62,7 +62,8 @@ package struct Problem: Codable, Equatable, Sendable {
         (cause, effect, advice) = (finding.cause, finding.effect, finding.advice)
         (command, hint) = (finding.command, finding.hint)
         // These have no start, or their cause names a time of its own.
-        let isTimeless: Bool = [.noCluster, .noBackup, .fewCopies, .certificate, .regionSignUp].contains(finding.kind)
+        let isTimeless: Bool = [.noCluster, .noBackup, .fewCopies, .certificate, .regionClosing, .regionSignUp]
+            .contains(finding.kind)
         let start: String =
             isTimeless ? cause.prefix(1).uppercased() + cause.dropFirst() : "\(Words.since(since, now: now)), \(cause)"
         sentence = "\(start), so \(effect): \(advice) `\(command)`."

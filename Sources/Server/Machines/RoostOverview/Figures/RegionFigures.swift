@@ -19,6 +19,17 @@ package struct RegionLinkFigures: Codable, Sendable {
     var numbers: [Double] { [Double(members), Double(reached), Double(waiting), roundTripMs ?? 0] }
 }
 
+/// A region that is being closed.
+package struct RegionClosing: Codable, Sendable {
+    let region: String
+    let into: String
+    let isEmpty: Bool
+
+    package init(region: String, into: String, isEmpty: Bool) {
+        (self.region, self.into, self.isEmpty) = (region, into, isEmpty)
+    }
+}
+
 /// Another region, as the nodes of this one see it.
 package struct RegionFigures: Codable, Sendable {
     package let name: String

@@ -105,6 +105,11 @@ public struct GroupOrder: Equatable, Sendable {
         generation += 1
     }
 
+    /// Outdates all that sequencers have read, unless the generation is this high already.
+    public mutating func raiseGeneration(to lowest: UInt64) {
+        generation = max(generation, min(lowest, Limits.counterMax))
+    }
+
     // MARK: Encoding
 
     private static let formatVersion: UInt8 = 1

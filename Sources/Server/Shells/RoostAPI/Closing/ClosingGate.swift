@@ -52,9 +52,13 @@ package final class ClosingGate: Sendable {
         defer { state.withLock { _ = $0.open.remove(ticket) } }
         do {
             let closings: Closings = try await Closings(in: registers)
-            guard closings[region] == nil else { return nil }
-            for other in registers.otherRegions where closings[other] != nil {
-                if let whole, try await Self.leads(whole, to: other, in: registers) { return nil }
+            var closing: Closings.Entry? = closings[region]
+            for other in registers.otherRegions where closing == nil && closings[other] != nil {
+                if let whole, try await Self.leads(whole, to: other, in: registers) { closing = closings[other] }
+            }
+            if let closing {
+                ClosingRefusal.note(closing)
+                return nil
             }
         } catch {
             return nil

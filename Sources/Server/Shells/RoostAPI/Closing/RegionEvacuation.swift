@@ -15,16 +15,18 @@ package struct RegionEvacuation: Sendable {
     private let there: any RegisterService
     private let departure: HomeDeparture
     private let rewind: Restoration?
+    private let targetGeneration: UInt64?
     private let end: ContinuousClock.Instant
 
-    /// `registers` must not have the gate. After `end`, it only counts.
+    /// `registers` must not have the gate. After `end`, it only counts. `targetGeneration` keeps a group from
+    /// beginning again for a rewind of the target.
     package init(
         registers: any RegisterService, from own: ClusterID, to target: ClusterID, rewind: Restoration?,
-        movingUntil end: ContinuousClock.Instant
+        targetGeneration: UInt64?, movingUntil end: ContinuousClock.Instant
     ) {
         (here, there) = (registers.local, registers.pinned(to: target))
         departure = HomeDeparture(registers: registers, from: own, to: target)
-        (self.rewind, self.end) = (rewind, end)
+        (self.rewind, self.targetGeneration, self.end) = (rewind, targetGeneration, end)
     }
 
     private var moves: Bool { .now < end }
@@ -94,6 +96,18 @@ package struct RegionEvacuation: Sendable {
         {
             _ = try await here.perform(.change(group, .keep)).value()
             return false
+        }
+        if let targetGeneration {
+            do {
+                _ = try await here.update(group.part(.order)) { stored in
+                    var order: GroupOrder = try GroupOrder(decoding: stored)
+                    order.raiseGeneration(to: targetGeneration)
+                    return order.encode()
+                }
+            } catch let refusal as Denial where refusal == .changedMeanwhile {
+                // The group is busy. The next pass tries again.
+                return false
+            }
         }
         let settings: GroupSettings? = try await here.record(GroupSettings.self, key: group.text)
         try await there.update(GroupSettings.self, key: group.text) { $0 = settings }

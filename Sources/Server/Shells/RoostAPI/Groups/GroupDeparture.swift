@@ -10,6 +10,7 @@ public struct GroupDeparture: AccountDeparture {
     private let access: GroupAccess
     /// The number of attempts for a group that others change at the same time.
     private static let triesMax = 5
+    private static let deliveryPauseMax: Duration = .milliseconds(100)
 
     /// Creates the departure step.
     /// - Parameters:
@@ -44,6 +45,26 @@ public struct GroupDeparture: AccountDeparture {
             }
         }
         throw .outcomeUnknown
+    }
+
+    /// Whether a group has lost the end of its sequence. It delivers nothing more, and takes only a few more changes.
+    func hasStopped(_ address: Address) async throws(Denial) -> Bool {
+        let published: GroupVersion = try await access.group(address)?.publishedVersion ?? 0
+        guard let order = await access.registers.order(of: address) else { throw .unavailable }
+        return order.version < published
+    }
+
+    /// Sees to it that a group sends nothing more to those who have left. Returns false if that takes too long.
+    /// It lists them until all that was sent before is in their mailboxes, or in its backlog.
+    func endDeliveries(of address: Address, to formers: Set<Address>, within time: Duration) async throws -> Bool {
+        var (pause, waited): (Duration, Duration) = (.milliseconds(5), .zero)
+        while try await access.group(address)?.members.contains(where: { formers.contains($0.address) }) == true {
+            guard waited < time else { return false }
+            try await Task.sleep(for: pause)
+            (pause, waited) = (min(pause * 2, Self.deliveryPauseMax), waited + pause)
+        }
+        try await access.registers.dropBacklog(of: address, for: formers)
+        return true
     }
 
     /// The next edit that brings a user out of a group.

@@ -15,7 +15,7 @@ package struct ErrorAnswerMiddleware: RouterMiddleware {
         _ request: Request, context: ResourceContext, next: (Request, ResourceContext) async throws -> Response
     ) async throws -> Response {
         do {
-            return try await next(request, context)
+            return try await ClosingRefusal.explaining { try await next(request, context) }
         } catch let error as Denial where isForOperators || !error.isForOperators {
             return Response(error)
         } catch let error as HTTPError where error.status == .notFound {

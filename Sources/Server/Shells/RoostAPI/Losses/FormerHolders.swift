@@ -23,6 +23,24 @@ package struct FormerHolders: Sendable {
         _ = try await wholes.compactMap(\.user).mapSideBySide { try await remove(strangers, fromPeopleOf: $0) }
     }
 
+    /// After the removal: drops what the groups have not delivered to these names, with the events of that removal.
+    /// It needs backlogs, because a group without one keeps all that until the name's region answers.
+    package func endDeliveries(to formers: [NameHolders.Former], in wholes: [Address]) async throws {
+        let names: Set<Address> = Set(formers.filter { !$0.staysContact }.compactMap { Address($0.name) })
+        guard !names.isEmpty else { return }
+        let here: GroupDeparture = GroupDeparture(registers: groups.registers.local, passwords: groups.passwords)
+        _ = try await wholes.filter(\.isGroup).mapSideBySide { group in
+            guard try await groups.registers.local.homeMark(of: group)?.stage != .gone,
+                try await !here.hasStopped(group),
+                try await !here.endDeliveries(of: group, to: names, within: .seconds(60))
+            else { return }
+            throw Denial(
+                .unavailable, .unavailable,
+                "the group \(group) still has messages for a name that changes hands: run this command again. "
+                    + "If that lasts, unlink the lost region first")
+        }
+    }
+
     /// After a link: frees the seats of those who went during it, or whom a link with release 0.7 has left in.
     /// Only seats from the backup count, which begin at `version`.
     package func freeSeats(in wholes: [Address], since version: GroupVersion, backupAt: WallTime) async throws {

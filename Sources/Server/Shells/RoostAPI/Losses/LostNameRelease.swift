@@ -20,8 +20,6 @@ public struct LostNameRelease: Sendable {
     }
 
     private static let mark = PasswordRecord.unset(salt: Array("lost".utf8))
-    /// In milliseconds.
-    private static let deliveryPauses: [Int] = [5, 10, 20, 40] + Array(repeating: 100, count: 100)
 
     private let groups: GroupAccess
     private let departure: GroupDeparture
@@ -119,10 +117,7 @@ public struct LostNameRelease: Sendable {
 
     /// Returns the names that can never leave. They stay taken, so that the loss can be accepted.
     private func remove(_ names: [(name: UserName, fate: Fate)], from group: Address) async throws -> [UserName] {
-        // A group that has lost the end of its sequence delivers nothing more, and takes only a few more changes.
-        let published: GroupVersion = try await groups.group(group)?.publishedVersion ?? 0
-        guard let order = await registers.order(of: group) else { throw Denial.unavailable }
-        let hasStopped: Bool = order.version < published
+        let hasStopped: Bool = try await departure.hasStopped(group)
         var stuck: [UserName] = []
         // One after the other: an admin may hand the group over to a member who is lost too.
         for (name, fate) in names {
@@ -137,14 +132,8 @@ public struct LostNameRelease: Sendable {
         return stuck
     }
 
-    /// A group lists a former member until that member's mailbox has all that was sent before.
     private func awaitDeliveries(of group: Address, to name: UserName) async throws {
-        for pause in Self.deliveryPauses {
-            guard try await groups.group(group)?.members.contains(where: { $0.address.user == name }) == true else {
-                return try await registers.dropBacklog(of: group, for: [Address(name)])
-            }
-            try await Task.sleep(for: .milliseconds(pause))
-        }
+        if try await departure.endDeliveries(of: group, to: [Address(name)], within: .seconds(10)) { return }
         throw Denial(
             .unavailable, .unavailable,
             "the group \(group) still has messages for \(name). If that lasts, roost user delete \(name) keeps the "

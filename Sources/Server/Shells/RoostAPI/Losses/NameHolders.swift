@@ -11,6 +11,8 @@ package struct NameHolders: Sendable {
         package var isFree: Bool = false
         var isDeleted: Bool = false
         var releasedAt: WallTime?
+        /// Whether that release has left a note in each region of its time.
+        var isNoted: Bool = false
         /// In a restored region: until when the account has surely had the name.
         var heldAt: WallTime?
     }
@@ -46,6 +48,7 @@ package struct NameHolders: Sendable {
     }
 
     /// Compares with another region's holders. This one may have missed their releases from its backup to `end`.
+    /// It has missed a later one if only the home has its note.
     package func formers(among holders: [Holder], missedUntil end: WallTime) async throws -> [Former] {
         try await holders.mapSideBySide { try await former(before: $0, missedUntil: end) }.compactMap { $0 }
     }
@@ -67,6 +70,9 @@ package struct NameHolders: Sendable {
         var holder = Holder(
             name: name.text, isFree: account == nil, isDeleted: account?.isPerson == false,
             releasedAt: try await here.releaseTime(of: name))
+        if let released = holder.releasedAt {
+            holder.isNoted = try await here.registers.releaseTime(at: ReleaseMark.note(of: name)) == released
+        }
         if account != nil, let backupAt {
             let created: [UInt8] = try await here.registers.perform(.read(Address(name).part(.created))).value()
             holder.heldAt = max(backupAt, holder.releasedAt ?? 0, AccountDirectory.time(created) ?? 0)
@@ -83,7 +89,7 @@ package struct NameHolders: Sendable {
         guard let name = UserName(holder.name) else { return nil }
         let noted: WallTime = try await here.registers.releaseTime(at: ReleaseMark.note(of: name)) ?? 0
         let released: WallTime = holder.releasedAt ?? 0
-        let hasMissedRelease: Bool = released > max(noted, backupAt ?? .highest) && released < end
+        let hasMissedRelease: Bool = released > max(noted, backupAt ?? .highest) && (released < end || holder.isNoted)
         let isReleaseUndone: Bool = noted > holder.heldAt ?? .highest
         var former = Former(name: holder.name)
         (former.staysContact, former.releasedAt) = (!hasMissedRelease && !isReleaseUndone, holder.releasedAt)

@@ -28,6 +28,8 @@ public struct Admission: Sendable {
     public var isLost: @Sendable (UserName) async -> Bool = { _ in false }
     /// Whether an open loss of this region may have undone changes.
     public var hasOpenLoss: @Sendable () async -> Bool = { false }
+    /// When a region was restored; `nil` if never.
+    package var restoreTime: @Sendable (ClusterID) async throws -> WallTime? = { _ in nil }
 
     var registers: any RegisterService { access.registers }
 
@@ -134,7 +136,13 @@ public struct Admission: Sendable {
         guard try await access.account(named: name) == nil else { throw .nameTaken }
         guard try await !registers.isStranded(name) else { throw .nameStranded }
         guard await hasRoom() else { throw .serverFull }
-        return try await make()
+        let account: Account = try await make()
+        do {
+            try await noteLossOfMover(name)
+        } catch {
+            throw .unavailable
+        }
+        return account
     }
 
     private func store(_ account: Account, with invitation: Invitation, id: String) async throws(Denial) {
@@ -160,16 +168,15 @@ public struct Admission: Sendable {
             guard error == .nameTaken, try await access.account(named: account.name)?.password == account.password
             else { throw error }
         }
-        await dateRelease(of: account.name, after: released)
+        if let released { await dateRelease(of: account.name, at: released) }
         await onCreated(account.name)
     }
 
     /// The former holder may have lived in another region, and an earlier one in this. Only the creation of the account
     /// decides which region needs the time.
-    private func dateRelease(of name: UserName, after released: WallTime?) async {
+    private func dateRelease(of name: UserName, at time: WallTime) async {
         for _ in 0..<3 {
             do {
-                guard let time = try await noteLossOfMover(name, after: released) ?? released else { return }
                 return try await registers.raiseReleaseTime(at: Address(name).part(.released), to: time)
             } catch {
                 // The account exists, so the sign-up has succeeded.
@@ -178,12 +185,19 @@ public struct Admission: Sendable {
     }
 
     /// A restore frees the name of somebody who had moved in since the backup, but the former home's logs may have
-    /// the mailbox. So it counts as a release, unless the operator gives the name back. Returns its time.
-    private func noteLossOfMover(_ name: UserName, after released: WallTime?) async throws -> WallTime? {
-        guard !registers.otherRegions.isEmpty, try await registers.home(of: Address(name)).homeMark(of: name) != nil,
-            let restored = await registers.restoreTime(of: name), restored > released ?? 0, await !isLost(name)
-        else { return nil }
-        try await registers.noteRelease(of: name, at: restored)
-        return restored
+    /// the mailbox. So it counts as a release, unless the operator gives the name back. It comes before the
+    /// account, so that none exists without it.
+    private func noteLossOfMover(_ name: UserName) async throws {
+        guard let own = registers.ownRegion else { return }
+        let key: Address = Address(name).part(.released)
+        _ = try await ([own] + registers.otherRegions).mapSideBySide { region in
+            let home: any RegisterService = registers.pinned(to: region)
+            guard try await home.homeMark(of: name)?.stage == .here, let restored = try await restoreTime(region),
+                try await home.releaseTime(at: key) ?? 0 < restored, await !isLost(name),
+                try await access.account(named: name) == nil
+            else { return }
+            try await registers.noteRelease(of: name, at: restored)
+            try await home.raiseReleaseTime(at: key, to: restored)
+        }
     }
 }

@@ -120,11 +120,11 @@ struct RegionCloser: Sendable {
             }
             try await calls.ask(region, Self.check, region.id == source.id)
         }
-        // A backlog moves with its group, and release 0.7 must never get one.
-        if try await calls.keepsBacklogs(source), try await !calls.keepsBacklogs(target) {
+        // Release 0.7 would serve a group that has left, and would not deliver a backlog that has arrived.
+        for region in [source, target] where try await !calls.keepsBacklogs(region) {
             throw Denial(
                 .conflict, "UNSUPPORTED_VERSION",
-                "region \(target.name) has an older cluster version: run roost upgrade finalize there first")
+                "region \(region.name) has an older cluster version: run roost upgrade finalize there first")
         }
         return (source, target)
     }
@@ -186,9 +186,11 @@ struct RegionCloser: Sendable {
         let (wholes, next): ([Address], Int?) = try await walk.page(at: question.cursor)
         let rewind: Restoration? = RingTable(try await control.ring()).rewind
         if question.moves, try await Closings(in: control.registers)[calls.own] == nil { throw Self.cancelled }
+        let target: Region = try question.partner(in: calls)
+        let generation: UInt64? = try await calls.ask(target, RegionDesk.describe, ()).groupGeneration
         let evacuation = RegionEvacuation(
-            registers: control.registers(isGated: false), from: calls.own, to: try question.partner(in: calls).id,
-            rewind: rewind, movingUntil: question.end(after: .seconds(120)))
+            registers: control.registers(isGated: false), from: calls.own, to: target.id, rewind: rewind,
+            targetGeneration: generation, movingUntil: question.end(after: .seconds(120)))
         let lists: RegionStock = question.cursor == 0 ? try await evacuation.takeLists() : RegionStock()
         return ClosingPage(found: try await evacuation.take(wholes) + lists, next: next)
     }

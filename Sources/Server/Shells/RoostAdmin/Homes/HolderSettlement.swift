@@ -103,8 +103,13 @@ struct HolderSettlement: Sendable {
 
     private func carryOut(_ removal: Removal) async throws -> Int? {
         let (wholes, next): ([Address], Int?) = try await accounts.walk().page(at: removal.cursor)
-        try await FormerHolders(registers: registers, random: accounts.admission.random)
-            .remove(removal.formers, from: wholes, isClosed: try await control.ring().restoration?.isUnderWay == true)
+        let record: EpochRecord = try await control.ring()
+        let isClosed: Bool = record.restoration?.isUnderWay == true
+        let holders: FormerHolders = FormerHolders(registers: registers, random: accounts.admission.random)
+        try await holders.remove(removal.formers, from: wholes, isClosed: isClosed)
+        if !isClosed, record.clusterVersion >= EpochRecord.backlogVersion {
+            try await holders.endDeliveries(to: removal.formers, in: wholes)
+        }
         if next == nil { try await names().close(removal.formers) }
         return next
     }

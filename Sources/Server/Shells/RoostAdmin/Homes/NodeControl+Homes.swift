@@ -19,10 +19,15 @@ extension NodeControl {
         return await owners(of: address)
     }
 
+    package func restoreTime(ofRegion id: ClusterID) async throws -> WallTime? {
+        guard let region = regionCalls.others.first(where: { $0.id == id }) else { return await registers.restoredAt }
+        return try await regionCalls.ask(region, RegionDesk.describe, ()).restoredAt
+    }
+
     package func restoreTime(of user: UserName) async -> WallTime? {
         do {
             guard let home = try await foreignHome(of: Address(user)) else { return await registers.restoredAt }
-            return try await regionCalls.ask(home, RegionDesk.describe, ()).restoredAt
+            return try await restoreTime(ofRegion: home.id)
         } catch {
             // A restore only relaxes checks.
             return nil

@@ -38,6 +38,8 @@ public struct RegionsAnswer: Codable, Sendable {
         public var accounts: Int?
         /// In a list: why it does not answer, or that it lists other regions.
         public var problem: String?
+        /// In a list: the highest cluster version that its answering node supports.
+        package var highestVersion: Int?
         /// In a list: how far its closing is.
         package var closing: Closings.Entry?
     }
@@ -98,4 +100,6 @@ public struct HomeAnswer: Codable, Sendable {
     public let home: String
     /// During a move: the name of the next one.
     public let movingTo: String?
+    /// At the start of a move: a risk that comes from release 0.7.
+    public var warning: String?
 }

@@ -4,6 +4,7 @@ import RoostAPI
 import RoostControl
 import RoostCore
 import RoostMembership
+import RoostMessages
 import RoostPushSender
 import RoostRegisters
 import RoostRing
@@ -98,7 +99,8 @@ struct RegionDesk: AdminFeature, Service {
         return RegionFacts(
             own: RegionList([own]), regions: RegionList(record.regions), clusterVersion: record.clusterVersion,
             versions: offer.versions, restoredAt: record.restoration?.restoredAt,
-            isRestoring: record.restoration?.isUnderWay == true, isRewind: record.restoration?.isRewind)
+            isRestoring: record.restoration?.isUnderWay == true, isRewind: record.restoration?.isRewind,
+            groupGeneration: record.restoration.flatMap { $0.isRewind ? $0.groupGeneration : nil })
     }
 
     private func check() async throws {

@@ -34,6 +34,8 @@ struct RegionFacts: Codable, Sendable {
     let isRestoring: Bool
     /// Whether `restoredAt` is the time of a rewind.
     var isRewind: Bool?
+    /// After a rewind: a group begins again there if its sequence has a lower generation.
+    var groupGeneration: UInt64?
 
     func entry(named name: String) throws(Denial) -> Region {
         guard let own = own.entries.first else { throw .retry("region \(name) has not described itself") }

@@ -32,13 +32,19 @@ struct RegionLinker: Sendable {
         let list: [Region] = try await desk.control.ring().regions
         var answer = RegionsAnswer(list, own: calls.own)
         let results = RegionCalls.each(asking ? list.active : []) { region in
-            let theirs: [Region] = try await calls.ask(region, RegionDesk.describe, ()).regions.entries
+            let facts: RegionFacts = try await calls.ask(region, RegionDesk.describe, ())
+            let theirs: [Region] = facts.regions.entries
             guard theirs.continues(list), list.continues(theirs) else {
                 throw Denial.retry("region \(region.name) lists other regions: repeat the last link or unlink")
             }
+            return Int(facts.versions.upperBound)
         }
-        for await case (let region, .failure(let refusal)) in results {
-            if let place = list.firstIndex(of: region) { answer.regions[place].problem = refusal.text }
+        for await (region, result) in results {
+            guard let place = list.firstIndex(of: region) else { continue }
+            switch result {
+            case .success(let version): answer.regions[place].highestVersion = version
+            case .failure(let refusal): answer.regions[place].problem = refusal.text
+            }
         }
         guard asking, list.active.count > 1 else { return answer }
         do {

@@ -106,12 +106,19 @@ struct RegionResources: AdminFeature {
         let busy = Denial(.conflict, "MOVING", "another move of \(name) is under way: wait for its end")
         guard answer.movingTo == nil else { throw busy }
         guard try await Closings(in: registers)[target.id] == nil else { throw Denial.closing(target.name) }
+        var begun: HomeAnswer = HomeAnswer(user: name.text, home: region.name, movingTo: target.name)
         let outcome: HomeDeparture.Outcome = try await HomeDeparture(
             registers: registers, from: region.id, to: target.id
         )
-        .begin(Address(name)) { try await desk.control.regionCalls.isUpgraded(region) }
+        .begin(Address(name)) {
+            if try await desk.control.regionCalls.isUpgraded(region) { return true }
+            begun.warning =
+                "Region \(region.name) runs release 0.7. If a lost account had the name \(name) in \(target.name), a "
+                + "restart there can bring back parts of it. In that case, move \(name) back until the upgrade."
+            return false
+        }
         switch outcome {
-        case .begun: return HomeAnswer(user: name.text, home: region.name, movingTo: target.name)
+        case .begun: return begun
         case .busy: throw busy
         case .silentHome: throw Denial.retry("region \(region.name) does not answer: retry")
         case .silentTarget: throw Denial.retry("region \(target.name) does not answer: see roost region list")

@@ -4,8 +4,8 @@ import RoostOverview
 import RoostRegisters
 import RoostTransport
 
-/// The part of the overview that is stored in registers: the last backup and the actions of operators. It keeps what
-/// it has read, because the overview cannot wait for a majority.
+/// The part of the overview that is stored in registers: the last backup, closings and the actions of operators.
+/// It keeps what it has read, because the overview cannot wait for a majority.
 actor ClusterNotes {
     private struct BackupRecord: ClusterRecord {
         static let kind: StoredKind = .lastBackup
@@ -35,6 +35,7 @@ actor ClusterNotes {
     private(set) var follower: FollowerNote?
     private var followerStoredAt: Instant?
     private(set) var isBackupKnown: Bool = false
+    private(set) var closings: Closings = Closings()
     private var entries: [AuditEntry] = []
     private var readAt: Instant?
     private var isReading: Bool = false
@@ -116,6 +117,7 @@ actor ClusterNotes {
             let before: LastBackup? = backup
             let stored: BackupRecord? = try await registers.record(BackupRecord.self)
             if backup == before { (backup, isBackupKnown) = (stored?.last, true) }
+            if !registers.otherRegions.isEmpty { closings = try await Closings(in: registers) }
             entries = try await AuditStore(registers: registers).latest().suffix(ClusterChange.countMax)
             readAt = Instant.now
         } catch {

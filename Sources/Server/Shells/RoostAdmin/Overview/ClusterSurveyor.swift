@@ -1,3 +1,4 @@
+import RoostAPI
 import RoostControl
 import RoostCore
 import RoostMembership
@@ -106,6 +107,10 @@ actor ClusterSurveyor {
         if control.hasLostRing(record) { view.hasLostRing = true }
         view.region = record?.region?.name
         view.signUp = await signUps.latest
+        for region in record?.regions.active ?? [] {
+            guard let entry = await notes.closings[region.id] else { continue }
+            view.closing = RegionClosing(region: region.name, into: entry.into, isEmpty: entry.isEmpty)
+        }
         // A backup is noted after its end, so it does not contain its own note.
         if let restoration = record?.restoration, !restoration.isRewind {
             view.backup = LastBackup(atMs: restoration.backupAt)

@@ -38,6 +38,7 @@ struct NodeRoutes {
             publicURL: settings.publicURL, groupMembersMax: settings.conversations.groupMembers)
         admission.onCreated = accounts.noteCreation
         admission.hasRoom = { await control.hasRoomForAccounts() }
+        admission.restoreTime = { try await control.restoreTime(ofRegion: $0) }
         admission.isLost = LostNames(losses).contains
         admission.hasOpenLoss = { [losses] in await losses.openLosses().contains(where: \.mayUndoChanges) }
 

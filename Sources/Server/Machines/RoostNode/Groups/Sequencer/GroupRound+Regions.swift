@@ -89,9 +89,8 @@ extension GroupRound {
         let owners: Owners = ring.owners(of: slot)
         guard delivery.backlog?.isLost(next.number, lackedBy: owner, of: owners) == true else { return false }
         // Damage has destroyed it. All later messages would wait for its number.
-        let notice: [UInt8] = MessageContent(MessageHeader(kind: .expired), body: []).bytes
         delivery.bodies[next.item] = .init(
-            number: next.number, sentAt: answer.messages.first?.sentAt ?? 0, body: notice)
+            number: next.number, sentAt: answer.messages.first?.sentAt ?? 0, body: MessageContent.expired.bytes)
         return true
     }
 

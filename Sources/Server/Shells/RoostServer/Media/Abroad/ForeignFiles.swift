@@ -23,9 +23,10 @@ struct ForeignFiles: Sendable {
     let local: MediaGateway
     private let bytesRead = Counter(label: "roost_media_region_bytes_total")
 
-    init(local: MediaGateway) {
-        self.local = local
-        local.regionCalls.answer(Self.topic) { [self] in try await serve($0) }
+    init(local: MediaGateway) { self.local = local }
+
+    func answer(checking copies: CopyCheck) {
+        local.regionCalls.answer(Self.topic) { try await serve($0, copies) }
     }
 
     /// The first region that has the file; `nil` if none has. Throws if a silent one may have it.
@@ -56,7 +57,7 @@ struct ForeignFiles: Sendable {
         return bytes
     }
 
-    /// Sends `find` or `delete` to all other regions. An empty answer means that the region lacks the file.
+    /// Sends `find`, `describe` or `delete` to all other regions. An empty answer means that one lacks the file.
     func askAll(_ request: MediaRequest) -> some AsyncSequence<(Region, Result<[UInt8], Denial>), Never> {
         RegionCalls.each(local.regionCalls.others) {
             try await local.regionCalls.ask($0, Self.topic, [0] + Self.head(request))
@@ -68,15 +69,22 @@ struct ForeignFiles: Sendable {
     }
 
     /// A question is a number of bytes to read, which may be more than a request allows, and the request.
-    private func serve(_ question: [UInt8]) async throws -> [UInt8] {
+    private func serve(_ question: [UInt8], _ copies: CopyCheck) async throws -> [UInt8] {
         var reader = ByteReader(question)
         let count: Int = try reader.readCount(limit: FileID.partBytes)
         switch try MediaFrame(head: try reader.readRaw(reader.left)) {
         case .request(_, .read(let file, let offset, _)):
             return try await local.bytes(offset..<offset + count, of: file)
         case .request(_, .find(let file)):
-            guard case .file(let record) = try await answer(to: .find(file), goal: .one) else { return [] }
+            var found: MediaAnswer? = try await answer(to: .find(file), goal: .one)
+            if case .file(let record) = found, record.isCopy {
+                try await copies.run(for: file, record)
+                found = try await answer(to: .find(file), goal: .one)
+            }
+            guard case .file(let record) = found else { return [] }
             return record.encode()
+        case .request(_, .describe(let file)):
+            return await local.record(ofAny: file)?.encode() ?? []
         case .request(_, .delete(let file, let user, let time)):
             return try await answer(to: .delete(file, by: user, at: time), goal: .quorum) == nil ? [] : [1]
         default:

@@ -30,12 +30,14 @@ final class RegionalMedia: MediaService {
     private let control: ControlShell
     private let abroad: ForeignFiles
     private let fetcher: FileFetcher
+    private let copies: CopyCheck
     /// The regions of the files that are read without a copy.
     private let sources = Mutex<[FileID: Region]>([:])
 
     init(_ local: MediaGateway, control: ControlShell) {
         (self.local, self.control, abroad) = (local, control, ForeignFiles(local: local))
-        fetcher = FileFetcher(abroad: abroad)
+        (fetcher, copies) = (FileFetcher(abroad: abroad), CopyCheck(abroad: abroad))
+        abroad.answer(checking: copies)
         local.regionCalls.answer(Self.fetch) { [self] order in
             if let region = local.regionCalls.others.first(where: { $0.name == order.region }) {
                 try await copyHere(.init(region: region, record: try StoredFile(decoding: Array(order.record))))
@@ -68,8 +70,14 @@ final class RegionalMedia: MediaService {
                 ?? CallResult(.timedOut)
         default: break
         }
-        let here: CallResult<MediaReply> = await askHere()
+        var here: CallResult<MediaReply> = await askHere()
         do {
+            if case .find(let file) = request, case .file(let record) = here.accepted.first?.answer.answer,
+                record.isCopy
+            {
+                try await copies.run(for: file, record)
+                here = await askHere()
+            }
             switch request {
             case .find(let file) where here.end == .reached:
                 sources.withLock { $0[file] = nil }
@@ -125,7 +133,7 @@ final class RegionalMedia: MediaService {
         try await fetcher.fetch(FileID(ofParts: source.record.digests), from: source, patience: patience)
     }
 
-    /// Returns whether another region had the file. Silent ones do not matter if the original was here: copies end.
+    /// Returns whether another region had the file. Silent ones do not matter if the original was here: they ask.
     private func delete(_ file: FileID, _ request: MediaRequest, isHere: Bool) async throws -> Bool {
         let isOriginal: Bool = isHere ? await local.record(ofAny: file)?.isCopy == false : false
         var isFound: Bool = false
