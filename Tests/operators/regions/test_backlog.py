@@ -6,7 +6,6 @@ import re
 from harness import regions
 from harness.operating import admin_request, finish
 from harness.waiting import wait_for
-from operators.restoring.case import admin
 from push.device import Device, frame
 
 from .globe import Globe, write
@@ -45,7 +44,7 @@ class TwoRegions(Globe):
             while len(texts) < len(numbers):
                 message = frame(socket, "message")
                 write(socket, ack={"device": message["device"], "stream": message["stream"], "upTo": message["n"]})
-                if base64.b64decode(message.get("body", "")).startswith(b"egg"):
+                if base64.b64decode(message["body"]).startswith(b"egg"):
                     texts.append(message["body"])
         self.assertEqual(texts, [body(number) for number in numbers])
         return f"{self.group}:{message['device']}:{message['stream']}:{message['n']}"
@@ -122,25 +121,20 @@ class Backlog(TwoRegions):
         wait_for("both ticks", lambda: self.reached(last) == {jonas.name, self.priya.name})
         wait_for("the end of the backlog", lambda: self.pending() == 0)
 
-    def test_a_message_disappears_from_the_backlog_and_gets_no_tick(self):
+    def test_the_author_learns_of_a_message_whose_lifetime_ends_in_the_backlog(self):
         jonas = Device(self.europe)
+        group = self.create(self.ada, jonas, self.priya)
         self.asia.kill()
-        large = base64.b64encode(bytes(30_000)).decode()
-        self.ada.send(self.group, body=large, lifetimeS=1)
-        wait_for("its number", lambda: admin(self.europe, f"queue?user={self.ada.name}")["messages"] == 2)
-        self.send([1])
-        last = self.receives(self.ada, [1])
-        # This one expires later, on the same node.
-        jonas.send(self.ada.name, body=large, lifetimeS=2)
-        wait_for("both have expired", lambda: admin(self.europe, f"queue?user={self.ada.name}")["bytes"] < 30_000)
-        self.asia.start()
-        self.asia.wait_until_ready()
-        self.receives(self.priya, [1])
-        wait_for("the tick of the next one", lambda: self.reached(last) == {self.priya.name})
-        stream, number = last.rsplit(":", 1)
-        wait_for("no tick", lambda: self.reached(f"{stream}:{int(number) - 1}") == set())
-        crossed = re.findall(r'roost_region_bytes_total\S*"group"\S* (\d+)', admin_request(self.asia, "/metrics"))
-        self.assertIn(sum(map(int, crossed)), range(1, 30_000))
+        with self.ada.session() as socket:
+            def is_missed_by(member):
+                receipt = frame(socket, "receipt")
+                return receipt["reader"] == member.name and receipt.get("expired") == [{"from": "1", "upTo": "1"}]
+
+            write(socket, send={"to": group, "stream": str(2**40), "n": "1", "body": body(1), "lifetimeS": 1})
+            wait_for("the expiry at home", lambda: is_missed_by(jonas))
+            self.asia.start()
+            self.asia.wait_until_ready()
+            wait_for("the expiry abroad", lambda: is_missed_by(self.priya))
 
     def test_an_unlink_drops_the_backlog(self):
         self.asia.kill()

@@ -70,7 +70,7 @@ extension AccountEntry {
             case .append where gaps.refuses(message.number, of: batch), .reused:
                 refusal = (.reused, message.number)
             case .append where !isDiskFull:
-                let expiry = MessageExpiry(of: message.body, sentAt: message.sentAt, on: batch.key, for: address)
+                let expiry = MessageExpiry(of: message.body, sentAt: message.sentAt, for: address)
                 expiryQueue.note(expiry, in: batch.recipient)
                 let head = ReplicaRecord.MessageHead(
                     recipient: batch.recipient, sender: batch.sender, key: batch.key, number: message.number,
@@ -179,7 +179,7 @@ extension AccountEntry {
         makeRoom(for: key, from: head.group, limits: limits, freed: &freed)
         let decision = mailbox.decide(key, groupMessageOf: head.author, number: head.number, limits: limits)
         guard decision == .append || decision == .mailboxFull && header.kind == .groupEvent else { return decision }
-        // A backlog no longer has this message. It is left out, so that the group does not count the member for it.
+        // Damage has destroyed it in a backlog. It is left out, so that the group does not count the member for it.
         guard header.kind != .expired else { return .shareFull }
         add(head, since: since, bodyBytes: bodyBytes)
         noteUnread(header, key, number: head.number, from: head.group)

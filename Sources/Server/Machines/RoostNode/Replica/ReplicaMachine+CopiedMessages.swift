@@ -96,7 +96,7 @@ extension ReplicaRecord.MessageHead {
     init(_ message: GatewayReply.Fetched.Message, of key: StreamKey, from sender: Address, to user: Address) {
         self.init(
             recipient: user, sender: sender, key: key, number: message.number, bodyHash: SHA256.hash64(message.body),
-            sentAt: message.sentAt, expiry: MessageExpiry(of: message.body, sentAt: message.sentAt, on: key, for: user))
+            sentAt: message.sentAt, expiry: MessageExpiry(of: message.body, sentAt: message.sentAt, for: user))
     }
 }
 

@@ -83,10 +83,9 @@ extension ReplicaMachine {
 
 extension MessageExpiry {
     /// When a message in a mailbox expires. Messages in a group's own mailbox only wait to be sequenced and do not
-    /// expire, apart from those of its backlog.
-    init(of body: [UInt8], sentAt: WallTime, on key: StreamKey, for recipient: Address) {
-        let awaitsNumber: Bool = recipient.isGroup && key != .ofBacklog(of: recipient)
-        self = awaitsNumber ? .never : MessageContent.expiry(of: body, sentAt: sentAt)
+    /// expire.
+    init(of body: [UInt8], sentAt: WallTime, for recipient: Address) {
+        self = recipient.isGroup ? .never : MessageContent.expiry(of: body, sentAt: sentAt)
     }
 
     /// The time of the next attempt for messages that could not expire at the given time.
