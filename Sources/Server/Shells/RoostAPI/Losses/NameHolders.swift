@@ -48,9 +48,12 @@ package struct NameHolders: Sendable {
     }
 
     /// Compares with another region's holders. This one may have missed their releases from its backup to `end`.
-    /// It has missed a later one if only the home has its note.
-    package func formers(among holders: [Holder], missedUntil end: WallTime) async throws -> [Former] {
-        try await holders.mapSideBySide { try await former(before: $0, missedUntil: end) }.compactMap { $0 }
+    /// It has missed a later one if only the home has its note, unless it `joinedLater` than its restore.
+    package func formers(among holders: [Holder], missedUntil end: WallTime, joinedLater: Bool) async throws -> [Former]
+    {
+        try await holders.mapSideBySide {
+            try await former(before: $0, missedUntil: $0.isNoted && !joinedLater ? .highest : end)
+        }.compactMap { $0 }
     }
 
     /// Ends their invitations, and notes that the lists mean the present holders from now on.
@@ -89,7 +92,7 @@ package struct NameHolders: Sendable {
         guard let name = UserName(holder.name) else { return nil }
         let noted: WallTime = try await here.registers.releaseTime(at: ReleaseMark.note(of: name)) ?? 0
         let released: WallTime = holder.releasedAt ?? 0
-        let hasMissedRelease: Bool = released > max(noted, backupAt ?? .highest) && (released < end || holder.isNoted)
+        let hasMissedRelease: Bool = released > max(noted, backupAt ?? .highest) && released < end
         let isReleaseUndone: Bool = noted > holder.heldAt ?? .highest
         var former = Former(name: holder.name)
         (former.staysContact, former.releasedAt) = (!hasMissedRelease && !isReleaseUndone, holder.releasedAt)

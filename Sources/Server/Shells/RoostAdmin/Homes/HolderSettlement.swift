@@ -49,7 +49,9 @@ struct HolderSettlement: Sendable {
             // It may know their home only as unlinked, if that was lost too.
             let isKnown: Bool = record.regions.contains { "\($0.origin)" == theirs.origin }
             let end: WallTime = isKnown ? record.restoration?.restoredAt ?? 0 : .highest
-            return try await names().formers(among: theirs.holders, missedUntil: end)
+            // A cluster that was linked as a new region has no notes from before that link.
+            let joinedLater: Bool = !record.regions.contains { $0.isRetired && $0.origin == record.region?.origin }
+            return try await names().formers(among: theirs.holders, missedUntil: end, joinedLater: joinedLater)
         }
         calls.answer(Self.remove) { [self] in try await carryOut($0) }
     }
