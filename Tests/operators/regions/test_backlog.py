@@ -4,7 +4,7 @@ import base64
 import re
 
 from harness import regions
-from harness.operating import admin_request
+from harness.operating import admin_request, finish
 from harness.waiting import wait_for
 from push.device import Device, frame
 
@@ -83,15 +83,17 @@ class BeforeFinalizing(TwoRegions):
         self.asia.wait_until_ready()
         self.receives(self.priya, range(1, 551))
 
-    def test_the_window_waits_and_no_backlog_can_move_in(self):
-        refusal = self.operate(self.europe, "region", "close", "asia", "--into", "europe", "--yes", code=1)
-        self.assertIn("roost upgrade finalize", refusal)
+    def test_the_window_waits_and_no_group_can_move(self):
+        for name, into in ("asia", "europe"), ("europe", "asia"):
+            refusal = self.operate(self.europe, "region", "close", name, "--into", into, "--yes", code=1)
+            self.assertIn("roost upgrade finalize", refusal)
         self.fill_the_window()
         self.catch_up()
 
     def test_finalizing_turns_the_window_into_a_backlog(self):
         self.fill_the_window()
-        self.operate(self.europe, "upgrade", "finalize", "--yes")
+        said = finish(self.roost, "upgrade", "finalize", "--yes", "--data", self.europe.folder / "data")
+        self.assertIn("asia may run an older release", said.stderr)
         wait_for("the removal", self.is_in_force)
         self.catch_up()
 
@@ -118,6 +120,21 @@ class Backlog(TwoRegions):
         self.receives(self.ravi, range(1, 551))
         wait_for("both ticks", lambda: self.reached(last) == {jonas.name, self.priya.name})
         wait_for("the end of the backlog", lambda: self.pending() == 0)
+
+    def test_the_author_learns_of_a_message_whose_lifetime_ends_in_the_backlog(self):
+        jonas = Device(self.europe)
+        group = self.create(self.ada, jonas, self.priya)
+        self.asia.kill()
+        with self.ada.session() as socket:
+            def is_missed_by(member):
+                receipt = frame(socket, "receipt")
+                return receipt["reader"] == member.name and receipt.get("expired") == [{"from": "1", "upTo": "1"}]
+
+            write(socket, send={"to": group, "stream": str(2**40), "n": "1", "body": body(1), "lifetimeS": 1})
+            wait_for("the expiry at home", lambda: is_missed_by(jonas))
+            self.asia.start()
+            self.asia.wait_until_ready()
+            wait_for("the expiry abroad", lambda: is_missed_by(self.priya))
 
     def test_an_unlink_drops_the_backlog(self):
         self.asia.kill()

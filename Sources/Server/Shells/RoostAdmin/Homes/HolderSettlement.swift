@@ -49,7 +49,9 @@ struct HolderSettlement: Sendable {
             // It may know their home only as unlinked, if that was lost too.
             let isKnown: Bool = record.regions.contains { "\($0.origin)" == theirs.origin }
             let end: WallTime = isKnown ? record.restoration?.restoredAt ?? 0 : .highest
-            return try await names().formers(among: theirs.holders, missedUntil: end)
+            // A cluster that was linked as a new region has no notes from before that link.
+            let joinedLater: Bool = !record.regions.contains { $0.isRetired && $0.origin == record.region?.origin }
+            return try await names().formers(among: theirs.holders, missedUntil: end, joinedLater: joinedLater)
         }
         calls.answer(Self.remove) { [self] in try await carryOut($0) }
     }
@@ -103,8 +105,13 @@ struct HolderSettlement: Sendable {
 
     private func carryOut(_ removal: Removal) async throws -> Int? {
         let (wholes, next): ([Address], Int?) = try await accounts.walk().page(at: removal.cursor)
-        try await FormerHolders(registers: registers, random: accounts.admission.random)
-            .remove(removal.formers, from: wholes, isClosed: try await control.ring().restoration?.isUnderWay == true)
+        let record: EpochRecord = try await control.ring()
+        let isClosed: Bool = record.restoration?.isUnderWay == true
+        let holders: FormerHolders = FormerHolders(registers: registers, random: accounts.admission.random)
+        try await holders.remove(removal.formers, from: wholes, isClosed: isClosed)
+        if !isClosed, record.clusterVersion >= EpochRecord.backlogVersion {
+            try await holders.endDeliveries(to: removal.formers, in: wholes)
+        }
         if next == nil { try await names().close(removal.formers) }
         return next
     }
