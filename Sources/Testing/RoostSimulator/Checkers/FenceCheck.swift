@@ -7,7 +7,9 @@ import RoostRing
 /// I4: answers are counted together only within one slot version, and a replica serves no other version than its own.
 final class FenceCheck {
     private var requests: [GatewayToken: ReplicaRequest] = [:]
-    /// The nodes that each fetch without a device has gone to.
+    /// Whether an operator takes backups in this run.
+    var hasBackups: Bool = false
+    /// In such a run, the nodes that each fetch without a device has gone to.
     private var sources: [GatewayToken: Set<NodeID>] = [:]
 
     /// The latest request with this token, if its answers are counted towards a majority.
@@ -15,7 +17,9 @@ final class FenceCheck {
 
     /// Notes a request that a node sends. Returns what is wrong with it; `nil` if nothing is.
     func sent(_ request: ReplicaRequest, by index: Int, to peer: NodeID) -> String? {
-        if case .fetch(let fetch) = request.kind, fetch.device == nil { sources[fetch.token, default: []].insert(peer) }
+        if hasBackups, case .fetch(let fetch) = request.kind, fetch.device == nil {
+            sources[fetch.token, default: []].insert(peer)
+        }
         guard let token = request.countedToken, let known = requests.updateValue(request, forKey: token),
             known.version != request.version, known.ballot == request.ballot
         else { return nil }

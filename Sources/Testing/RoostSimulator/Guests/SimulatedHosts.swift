@@ -16,6 +16,7 @@ package final class SimulatedHosts {
         cluster = SimulatedCluster(Simulation(seed: seed, options: options, isPrinting: isPrinting))
         // Restored groups take their numbers from the seconds since 2020.
         for node in nodes { node.wallTime = node.wallTime + .days(20_000) }
+        cluster.simulation.fence.hasBackups = true
         cluster.simulation.begin()
     }
 
