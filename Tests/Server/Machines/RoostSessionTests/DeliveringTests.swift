@@ -1,5 +1,6 @@
 import RoostCore
 import RoostFrames
+import RoostServerCore
 import RoostSession
 import Testing
 
@@ -106,6 +107,24 @@ import Testing
         for number in StreamNumber(1)...2 { _ = session.pushed(number, key: fromDave) }
         session.machine.fetchFailed(fromDave, now: session.now)
         #expect(session.timesOut() == [.fetch(fromAlice, from: 2, count: Limits.windowDefault - 3)])
+    }
+
+    @Test(arguments: [false, true]) func `a new stream waits for a restored backlog, and no longer`(isFilled: Bool) {
+        var session = Conversation(bearerToken: "t")
+        _ = session.hears(.hello(.init(window: 0)))
+        _ = session.step { $0.authenticated(user: bob, device: 0xB0B, restoredAt: 1, into: &$2) }
+        let later = StreamKey(device: fromAlice.device, stream: 99)
+        _ = session.backlog([.init(key: fromAlice, sender: alice, watermark: 0, top: 1)])
+        #expect(session.pushed(1, key: later).isEmpty)
+        _ = session.timesOut()
+        _ = session.fetched([])
+        #expect(session.timesOut() == [.fetch(later, from: 1, count: Limits.windowDefault)])
+        #expect(session.fetched([1], key: later).isEmpty)
+
+        _ = isFilled ? session.pushed(1) : session.step { $0.gapIsUnfillable(fromAlice, into: &$2) }
+        #expect(session.timesOut() == [.fetch(later, from: 1, count: Limits.windowDefault - (isFilled ? 1 : 0))])
+        _ = session.fetched([1], key: later)
+        #expect(session.machine.releasedUpTo(later) == 1)
     }
 
     @Test func `a fetch without a majority is repeated`() {

@@ -98,6 +98,7 @@ extension SessionMachine {
 
     /// No owner has the next message of a stream, so it was never `sent`. `drained` does not wait for its sender.
     public mutating func gapIsUnfillable(_ key: StreamKey, into actions: inout [SessionAction]) {
+        retryStreams(behind: key)
         drainTargets.removeValue(forKey: key)
         finishDraining(into: &actions)
     }
@@ -277,8 +278,16 @@ extension SessionMachine {
             lagging.append(key)
         } else if !lagging.isEmpty {
             lagging.remove(key)
-            if !unfilled.isEmpty { unfilled.remove(key) }
+            guard !unfilled.isEmpty else { return }
+            unfilled.remove(key)
+            retryStreams(behind: key)
         }
+    }
+
+    /// A backlog has ended. The streams that it held count as new gaps again: a busy session fetches no others.
+    private mutating func retryStreams(behind key: StreamKey) {
+        guard isRestored, drainTargets[key] != nil else { return }
+        unfilled = unfilled.filter { $0.device != key.device || $0 == key }
     }
 
     /// Whether messages wait on an earlier stream of the same group or device. Owners list them in that order.

@@ -88,7 +88,7 @@ public struct SessionMachine: Sendable {
     /// The streams of the backlog and their highest numbers. The client gets `drained` once all of these are released.
     var drainTargets: OrderedDictionary<StreamKey, StreamNumber> = [:]
     var hasDrained = false
-    /// Whether the device is from a backup, so that a group can have messages for it on two streams.
+    /// Whether the device is from a backup, so that a sender can have messages for it on two streams.
     var isRestored = false
     /// Streams with known messages that are not released yet.
     var lagging: OrderedSet<StreamKey> = []
