@@ -25,6 +25,9 @@ def test_target(request, target):
     pytest.param("devices --cluster --seeds 53..53", id="a-sender-leaves-out-a-number"),
     pytest.param("--seeds 1011..1100", id="more-clusters", marks=pytest.mark.long),
     pytest.param("--regions --short --seeds 3..50", id="regions", marks=pytest.mark.long),
+    pytest.param("--drains --short --seeds 1..50", id="drains", marks=pytest.mark.long),
+    pytest.param("restores --seeds 6..100", id="restores", marks=pytest.mark.long),
+    pytest.param("restores --regions --seeds 6..100", id="restored-regions", marks=pytest.mark.long),
     pytest.param("devices --seeds 301..1000", id="more-encrypting-clients", marks=pytest.mark.long),
     pytest.param("devices --cluster --seeds 4..10", id="more-encrypting-clients-in-clusters", marks=pytest.mark.long),
 ])
