@@ -44,14 +44,14 @@ export async function admit(state, { id, to, turn, seed, aheadOf }, users, compa
         const readers = new Set(one?.readers.filter((user) => !one.latecomers?.includes(user)));
         return users.every((user) => readers.has(user));
     });
-    if (aheadOf) return isForAll ? {} : void state.drafts.delete(id);
+    if (aheadOf && isForAll) return {};
     return fits && isForAll ? { seed } : refuseCopy(state, id);
 }
 
 /** @param {State} state @param {number} id */
 export function refuseCopy(state, id) {
+    if (!state.drafts.get(id)?.aheadOf) state.updates.push({ type: "refused", id, code: "READERS_CHANGED" });
     state.drafts.delete(id);
-    state.updates.push({ type: "refused", id, code: "READERS_CHANGED" });
     return undefined;
 }
 
