@@ -90,7 +90,8 @@ def seats_and_blocks(world):
                 has_seat = answer.status not in (403, 404) and answer.ok()
                 if account in group.members:
                     world.expect(has_seat, "a member keeps the seat", detail)
-                    world.expect(address in listed, "a member's list has the group", detail)
+                    is_listed = address in listed or account in group.unlisted
+                    world.expect(is_listed, "a member's list has the group", detail)
                 else:
                     world.expect(not has_seat and address not in listed, "no seat is kept or inherited", detail)
 

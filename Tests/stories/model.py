@@ -74,6 +74,8 @@ class Group(Owner):
     doubtful: list[Account] = field(default_factory=list)
     # Of these, the lost accounts whose seats wait for `roost user add`.
     awaited: list[Account] = field(default_factory=list)
+    # Members with a name that was given back. Their own lists get the group when the loss is accepted.
+    unlisted: list[Account] = field(default_factory=list)
 
     def unseat(self, account):
         self.members = [member for member in self.members if member is not account]

@@ -86,11 +86,13 @@ class World(contextlib.ExitStack):
             node.wait_until_ready()
         regions.wait_until_linked(nodes)
 
+    def open_losses(self):
+        sites = self.serving() if knows(self.release, "losses") else []
+        return [loss for site in sites for loss in admin(site.node, "losses")["losses"]]
+
     def closed_names(self):
         """Those that an open loss lists."""
-        return {
-            name for site in self.serving() if knows(self.release, "losses")
-            for loss in admin(site.node, "losses")["losses"] for name in loss["lost"]["accounts"]}
+        return {name for loss in self.open_losses() for name in loss["lost"]["accounts"]}
 
     def route(self, site, line, body=None, token=None):
         """The first answer to `METHOD PATH` that does not ask for another try."""

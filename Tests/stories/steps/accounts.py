@@ -96,6 +96,7 @@ class GiveBack(SignUp):
             if lost in group.awaited:
                 group.doubtful = [each for each in group.doubtful if each not in account.earlier]
                 group.members.append(account)
+                group.unlisted.append(account)
             elif lost in group.doubtful:
                 group.doubtful.append(account)
 
@@ -190,7 +191,11 @@ class Release(Step):
         return model.state(self.name) == "deleted"
 
     def perform(self, world):
-        world.home(self.name).operate("user", "release", self.name, "--yes")
+        site = world.home(self.name)
+        result = site.attempt("user", "release", self.name, "--yes")
+        if "first see roost losses" in result.stderr and world.open_losses():
+            raise Declined
+        assert result.returncode == 0, result.stderr
 
     def note(self, model):
         model.holder(self.name).state = "released"

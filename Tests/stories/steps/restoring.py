@@ -238,4 +238,4 @@ class AcceptLosses(Step):
 
     def note(self, model):
         for group in model.groups.values():
-            group.awaited = []
+            group.awaited, group.unlisted = [], []

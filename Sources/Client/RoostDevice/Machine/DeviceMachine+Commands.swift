@@ -13,6 +13,8 @@ extension DeviceMachine {
     /// - Throws: `format` if the message or its lifetime is too long.
     public mutating func compose(_ content: Content, to address: Address, now: Time) throws(Refused) -> DraftID? {
         advance(to: now)
+        // A new device of a blocked person cannot ask for what it cannot read.
+        if let user = address.user, blockedTimes[user.text]?.last?.upperBound == .highest { refreshKeys(of: user) }
         guard let draft = try encryption.compose(content, to: address, now: wall, random: &random) else { return nil }
         perform(draft.actions)
         return draft.id
