@@ -11,8 +11,8 @@ from .stage import Stage
 
 # What the chat says when keys, sessions or the login are not what they were.
 WARNINGS = re.compile(
-    "new identity|logged out|were deleted|from a backup|different (devices|members)|not added by a member"
-    "|nobody has confirmed|server has lost|device is new|failed decryptions|not be read",
+    "new identity|logged out|were deleted|(?<!being restored )from a backup|different (devices|members)"
+    "|not added by a member|nobody has confirmed|server has lost|device is new|failed decryptions|not be read",
     re.IGNORECASE)
 
 
