@@ -268,6 +268,7 @@ extension SessionMachine {
             if deliveries.count >= Limits.openStreamsMax { forgetQuietDelivery() }
             deliveries[key] = DeliveryStream(
                 sender: sender, released: watermark, acknowledged: watermark, known: max(known, watermark))
+            if isRestored, sender.isGroup { awaitStreams(before: key) }
         }
         noteLag(key)
     }
@@ -281,6 +282,13 @@ extension SessionMachine {
             guard !unfilled.isEmpty else { return }
             unfilled.remove(key)
             retryStreams(behind: key)
+        }
+    }
+
+    /// A restored group can deliver the rest of an old stream after the session went live. That is a backlog too.
+    private mutating func awaitStreams(before key: StreamKey) {
+        for older in lagging where older.device == key.device && older.stream < key.stream {
+            drainTargets[older] = deliveries[older]?.known
         }
     }
 

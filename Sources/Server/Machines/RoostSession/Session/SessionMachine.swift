@@ -88,7 +88,7 @@ public struct SessionMachine: Sendable {
     /// The streams of the backlog and their highest numbers. The client gets `drained` once all of these are released.
     var drainTargets: OrderedDictionary<StreamKey, StreamNumber> = [:]
     var hasDrained = false
-    /// Whether the device is from a backup, so that a sender can have messages for it on two streams.
+    /// Whether some region has lost data, so that a sender or a group can have messages for the device on two streams.
     var isRestored = false
     /// Streams with known messages that are not released yet.
     var lagging: OrderedSet<StreamKey> = []
@@ -204,7 +204,7 @@ public struct SessionMachine: Sendable {
         self.device = device
         self.ownDevices = ownDevices + [device]
         self.window = window
-        isRestored = restoredAt > 0
+        isRestored = restoredAt > 0 || !lostTimes.isEmpty
         state = .subscribing
         let welcome = ServerFrame.Welcome(
             user: user, device: device, node: nodeName, window: window, nodes: nodes, endingDevices: endingDevices,
