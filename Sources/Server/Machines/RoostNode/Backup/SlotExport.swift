@@ -1,5 +1,7 @@
+import RoostConsensus
 import RoostCore
 import RoostMessages
+import RoostRegisters
 
 /// Reads some accounts of a slot with the requests that copy a slot. So an idle account is not loaded.
 public struct SlotExport: Sendable {
@@ -16,10 +18,12 @@ public struct SlotExport: Sendable {
     private var pulls: [(owner: NodeID, request: ReplicaRequest.PullChanges)] = []
     /// The streams whose messages are still to be read, the current one last.
     private var streams: [(owner: NodeID, user: Address, copy: StreamCopy)] = []
+    private var backlogs: BacklogReading
 
     /// Begins to read the first of these accounts, and as many of the next as fit. One that is not listed is empty.
     public init(_ wanted: [Address], in listing: SlotListing) {
         slot = listing.slot
+        backlogs = BacklogReading(listing)
         let listed: [SlotListing.Account] = listing.accounts
         var span: ClosedRange<Int>?
         var sources: [NodeID] = []
@@ -74,6 +78,7 @@ public struct SlotExport: Sendable {
         default:
             throw .unexpectedAnswer
         }
+        if call == nil { pulls = backlogs.next(after: accounts) }
     }
 
     /// The accounts of this export, when no call is left.
@@ -85,10 +90,13 @@ public struct SlotExport: Sendable {
     private mutating func take(_ page: CopyPage) {
         var (owner, request): (NodeID, ReplicaRequest.PullChanges) = pulls.removeLast()
         for bundle in page.bundles { accounts[bundle.head.whole]?.add(.bundle(bundle.head), body: bundle.body) }
-        for item in page.items {
+        for item in page.items where backlogs.admits(item) {
             let whole: Address = item.cursor.user.whole
             guard accounts.index(forKey: whole) != nil else { continue }
             for record in item.records { accounts[whole]?.add(record) }
+            if whole.isGroup, case .register(whole.part(.backlog), let state) = item, !state.value.isEmpty {
+                backlogs.include(whole)
+            }
             guard case .stream(let user, var copy) = item else { continue }
             let key: StreamKey = copy.key
             copy.pending.removeAll { accounts[whole]?.hasMessage(.init(user: user, key: key, number: $0)) == true }
@@ -105,6 +113,7 @@ public struct SlotExport: Sendable {
             // These were delivered since the page was read. Without the mark they would look like a gap.
             let mark = StreamCopy.Watermark(by: .deleted, upTo: fetched.watermark)
             accounts[user.whole]?.add(copy.record(of: mark, for: user))
+            if user.isGroup { backlogs.include(user) }
         }
         for message in fetched.messages {
             var head = ReplicaRecord.MessageHead(message, of: copy.key, from: copy.sender, to: user)

@@ -1,7 +1,9 @@
+import RoostConsensus
 import RoostCore
 import RoostFrames
 import RoostMessages
 import RoostNode
+import RoostRegisters
 import RoostRing
 import Testing
 
@@ -135,6 +137,38 @@ struct BackupTests {
         try world.loseDisks()
         try world.restore(saved)
         #expect(try world.waiting() == [1, 2])
+    }
+
+    @Test func `a message that moves into its group's backlog during the reading is saved`() throws {
+        let (group, ann) = (Address(group: GroupID(7)), Address(try #require(UserName("ann"))))
+        let (owners, backlog) = (try ShardCluster(nodes: 3).ids.prefix(2), group.part(.backlog))
+        let written = StreamCopy(key: .init(device: 1, stream: 1), sender: ann, watermarks: [], pending: [1])
+        let moved = StreamCopy(key: .ofGroup(group, since: 0), sender: backlog, watermarks: [], pending: [5])
+        let ballot = Ballot(round: 1, proposer: UniqueID(high: 1, low: 1))
+        let debts = RegisterState(promised: ballot, accepted: ballot, value: Array("the debts".utf8))
+        var listing = SlotListing(Slot(0))
+        let entries = AccountListing(entries: [.init(whole: group, digest: 1, messageBytes: 1)], isLast: true)
+        try listing.answered(owners.map { .init(owner: $0, kind: .accounts(entries)) })
+
+        var export = SlotExport([group], in: listing)
+        var items: [NodeID: [CopyItem]] = [owners[0]: [.stream(group, written)]]
+        while let call = export.call {
+            let answer: GatewayReply.Kind
+            if case .pull(_, let owner) = call.kind {
+                answer = .page(CopyPage(items: items[owner] ?? [], next: nil))
+            } else if case .fetch(let fetch, _) = call.kind, fetch.key == moved.key {
+                let message = GatewayReply.Fetched.Message(number: 5, sentAt: 1, body: [0, 1])
+                answer = .fetched(.init(key: moved.key, sender: backlog, watermark: 0, messages: [message]))
+            } else {
+                // The first owner only learns that the message is finished.
+                items = [owners[1]: [.stream(group, moved), .register(backlog, debts)]]
+                answer = .fetched(.init(key: written.key, sender: ann, watermark: 1, messages: []))
+            }
+            try export.answered([.init(owner: owners[0], kind: answer)])
+        }
+        let saved = try export.result(for: [group])[0]
+        #expect(saved.counts.messages == 1)
+        #expect(saved.encode().firstRange(of: debts.value) != nil)
     }
 
     @Test func `a minority lists nothing`() throws {
