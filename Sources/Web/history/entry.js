@@ -62,6 +62,7 @@ import { ticks } from "./ticks.js";
  * @property {number} [tick] Of a message of this account.
  * @property {import("./fate.js").Loss} [loss] Who will not get it, although it was sent.
  * @property {boolean} [isDoubted] Set if it is sent again: whether it was sent in the time that a restore has lost.
+ * @property {boolean} [wasDelivered] It had two ticks when it went again. No loss of a later turn concerns it.
  * @property {number} [againAtMs] When it came to its present place, if that is not its first one.
  * @property {string} [refused] The error code of a message that was never sent.
  */

@@ -264,12 +264,14 @@ export class Marks {
         const isDropped = (/** @type {number[]} */ [from, upTo]) => !!origin && from <= origin[2] && origin[2] <= upTo;
         const reports = [...(await this.#reportsIn(name))].flatMap(([reader, known]) => {
             const report = reader !== this.#user && known.get(message);
-            return report ? { ...report, reader, isNew: key <= (chat.identities?.get(reader) ?? 0) } : [];
+            if (!report) return [];
+            const state = entry.wasDelivered ? states.opened : report.state;
+            return { ...report, state, reader, isNew: key <= (chat.identities?.get(reader) ?? 0) };
         });
         const destroyed = isInGroup && received ? await this.#destroyedFor(name, received[2]) : [];
         return {
             receipts: n <= (read ?? 0) ? ticks.read : n <= (delivered ?? 0) ? ticks.delivered : ticks.sent,
-            dropped: [...receipts].flatMap(([reader, { dropped }]) =>
+            dropped: entry.wasDelivered ? [] : [...receipts].flatMap(([reader, { dropped }]) =>
                 ((isInGroup || reader === name) && dropped.some(isDropped) ? reader : [])).concat(destroyed),
             reports, isInGroup, isDestroyed: destroyed.length > 0, isAccountDeleted: atMs <= (chat.deletedUpToMs ?? 0),
             // What was lost for another reason has not expired since.

@@ -4,6 +4,7 @@ import { signalled } from "./calls.js";
 import { begun, changed, entryOf, isPlaceholder } from "./entry.js";
 import { setLifetime } from "./lifetimes.js";
 import { streamOf } from "./store.js";
+import { hasTwoTicks } from "./ticks.js";
 import { result } from "./transaction.js";
 import { answerLatest, goneKey, showsGap } from "./witness.js";
 import { isBarred } from "./writers.js";
@@ -74,6 +75,7 @@ export class Messages {
         const entry = (await this.#store.named(message, chat)).find((one) => one.author === author);
         if (!entry) return;
         const moved = { ...entry, origin, received, againAtMs: atMs };
+        if (hasTwoTicks(entry) && `${origin}` !== `${entry.origin}`) moved.wasDelivered = true;
         await this.#store.put(moved);
         await this.#marks.settle(moved);
     }

@@ -1,7 +1,7 @@
 import { mayChange } from "../encryption/content.js";
 import { begun } from "./entry.js";
 import { setLifetime } from "./lifetimes.js";
-import { ticks } from "./ticks.js";
+import { hasTwoTicks, ticks } from "./ticks.js";
 import { result } from "./transaction.js";
 
 /** @typedef {import("./entry.js").Entry} Entry */
@@ -42,6 +42,7 @@ export class OwnMessages {
         // The tick of a message that is sent again stays.
         if (progress.tick && entry.isDoubted !== undefined) return undefined;
         const next = begun({ ...entry, ...progress }, (progress.tick ?? 0) >= ticks.sent);
+        if (entry.isDoubted !== undefined && hasTwoTicks(entry)) next.wasDelivered = true;
         await this.#store.put(next);
         return this.#marks.settle(next);
     }

@@ -94,6 +94,10 @@ private final class ScenarioDevice {
             try history.sent(draft, hash: id(rest[0]), at: now)
             if chat == TestHistory.group { try history.echoed(id(rest[0]), arrival(chat, "alice", rest[0])) }
         case "copy": try history.receive(.text(rest[0]), hash: id(rest[0]), arrival(chat, "alice", rest[0]))
+        case "again":
+            try history.encrypted(try #require(drafts[rest[0]]), hash: id(rest[0]), TestHistory.key, number(rest[1]))
+            if chat == TestHistory.group { try history.echoed(id(rest[0]), arrival(chat, "alice", rest[1])) }
+        case "copyAgain": try history.receive(.text(rest[0]), hash: id(rest[0]), arrival(chat, "alice", rest[1]))
         case "receipt" where chat == TestHistory.group:
             let positions = rest.prefix(2).map { Array(repeating: number($0), count: rest.count > 2 ? 1 : 3) }
             try history.receive(GroupProgress(delivered: positions[0], read: positions[1]), in: chat)

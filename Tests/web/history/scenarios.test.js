@@ -74,6 +74,19 @@ class ScenarioDevice {
                 ];
             }
             case "copy": return this.arrival(chat, user, a, { type: "text", text: a });
+            case "again": {
+                const [id, origin] = [numberOf(a), [device, "1", Number(b)]];
+                return [
+                    ...[{ isDoubted: true }, { message: idOf(a) }, { origin }]
+                        .map((fields) => ({ type: "progress", id, fields })),
+                    ...(chat === group
+                        ? [{ type: "returned", place: { chat, origin, received: origin, atMs: this.nowMs } }] : []),
+                ];
+            }
+            case "copyAgain": {
+                const [arrived, { message }] = this.arrival(chat, user, `m${b}`, { type: "text", text: a });
+                return [arrived, { type: "message", message: { ...message, message: idOf(a) } }];
+            }
             case "receipt": {
                 if (chat !== group) return receipt({ reader: chat, deliveredUpTo: Number(a), readUpTo: Number(b) });
                 const members = c ? 1 : 3;

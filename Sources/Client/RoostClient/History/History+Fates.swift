@@ -108,6 +108,7 @@ extension History {
             if report["wasLost"] as Bool { fate.wasGivenUp = true }
             if (report["upTo"] as Int64? ?? 0) >= (row["id"] as Int64) { fate.newIdentities.insert(reader) }
         }
+        if row["sentOn"] as String? == Resends.deliveredBefore { (fate.dropped, fate.reports) = ([], [:]) }
         return fate
     }
 

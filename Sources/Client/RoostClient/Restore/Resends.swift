@@ -120,13 +120,21 @@ struct Resends {
 
     // MARK: New places
 
+    /// The column `sentOn` of a message that had two ticks when it went again. No loss of a later turn concerns it.
+    static let deliveredBefore: String = "delivered"
+
     /// Receipts for an own message now refer to this place, or in a group to that of its echo.
     func move(_ hash: MessageID, to key: StreamKey, _ number: StreamNumber) throws {
         try history.run(
             """
-            UPDATE message SET sentOn = ?1, sentNumber = ?2, origin = iif(origin = ?3, origin, ?1),
+            UPDATE message SET sentOn = iif(status IN (?6, ?7) AND (sentOn, sentNumber) IS NOT (?1, ?2), ?8, ?1),
+            sentNumber = ?2, origin = iif(origin = ?3, origin, ?1),
             originNumber = iif(origin = ?3, originNumber, ?2) WHERE hash = ?4 AND author = ?5
-            """, [key.column, Int64(remote: number), History.groupOrigin, hash.data, history.user])
+            """,
+            [
+                key.column, Int64(remote: number), History.groupOrigin, hash.data, history.user,
+                Message.Status.delivered.rawValue, Message.Status.read.rawValue, Resends.deliveredBefore,
+            ])
     }
 
     /// The nodes have refused the new place, and its number goes to the next message.
