@@ -12,7 +12,7 @@ from harness.operating import admin_request, finish
 from harness.waiting import wait_for
 from released.samples.clock import Clock
 
-from .stored import TUS, begin, problems, start, upload
+from .stored import TUS, begin, lost_files, problems, start, upload
 
 pytestmark = pytest.mark.needs("libfaketime")
 
@@ -86,3 +86,21 @@ def test_a_running_node_waits_and_then_catches_up(start_cluster, tmp_path):
     start(node)
     wait_for("the deletion", lambda: not file.path(node).exists())
     assert "dataLost" not in problems(node)
+
+
+def test_a_picture_outlasts_a_stop_that_is_longer_than_its_hold(roost, start_cluster, tmp_path):
+    (node,) = start_cluster(1).nodes
+    alice, bob = register(node, "alice"), register(node, "bob")
+    replaced, shown, removed = [upload(node, token) for token in (alice, alice, bob)]
+    for file in replaced, shown, removed:
+        request("PATCH", node.url + "/v1/me", {"avatar": file.id}, token=file.token).ok()
+    node.kill()
+    removed.path(node).unlink()
+    node.command += ["--clock-jump-wait-seconds", "0"]
+    clock = ahead(tmp_path)
+    restart([node], clock)
+    backup = finish(*clock, roost, "backup", tmp_path / "backups", "--data", node.folder / "data", code=None)
+    assert ", 1 file." in backup.stdout, backup.stdout + backup.stderr
+    wait_for("the picture", lambda: shown.get(node).body == shown.content, 0.5)
+    wait_for("the loss", lambda: lost_files(node) == {removed.id}, 0.5)
+    wait_for("the deletion", lambda: not replaced.path(node).exists())

@@ -89,15 +89,29 @@ extension RegisterService {
     ) async -> StoredFile {
         var record = record
         for owner in record.avatarOwners(endingBefore: now + TimeSpan(nanoseconds: lifetime.nanoseconds / 2))
-        where await shows(file, asAvatarOf: owner) {
+        where await shows(file, asAvatarOf: owner) == true {
             record.keep(asAvatarOf: owner, until: now + lifetime, at: now)
         }
         return record
     }
 
-    /// Whether a profile or a group shows this file as its picture. False if its owners cannot be reached.
-    func shows(_ file: FileID, asAvatarOf owner: Address) async -> Bool {
-        guard case .value(let value) = await perform(.read(owner)) else { return false }
+    /// For a record that nobody keeps: renews the hold of a picture that is still shown. It runs out if the nodes stop
+    /// for weeks. Returns `nil` if that is not known.
+    package func revived(_ record: StoredFile, of file: FileID, lifetime: TimeSpan, at now: WallTime) async
+        -> StoredFile?
+    {
+        guard !record.isCopy else { return record }
+        var record: StoredFile = record
+        for hold in record.holds where !hold.isDeleted && hold.account == hold.account.whole.part(.avatar) {
+            guard let isShown = await shows(file, asAvatarOf: hold.account.whole) else { return nil }
+            if isShown { record.keep(asAvatarOf: hold.account.whole, until: now + lifetime, at: now) }
+        }
+        return record
+    }
+
+    /// Whether a profile or a group shows this file as its picture; `nil` if its owners cannot be reached.
+    private func shows(_ file: FileID, asAvatarOf owner: Address) async -> Bool? {
+        guard case .value(let value) = await perform(.read(owner)) else { return nil }
         if owner.isGroup {
             guard let group = Group(stored: value), !group.isDissolved else { return false }
             return FileID(group.avatar.text) == file

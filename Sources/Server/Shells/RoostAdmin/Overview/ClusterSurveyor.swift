@@ -116,6 +116,8 @@ actor ClusterSurveyor {
             view.backup = LastBackup(atMs: restoration.backupAt)
         }
         view.backupKnown = await notes.isBackupKnown
+        // This node's part may be from before the first reading.
+        if let last = await notes.backup, last.atMs > view.backup?.atMs ?? 0 { view.backup = last }
         if let restoration = record?.restoration, restoration.isUnderWay {
             view.restoringSinceMs = restoration.restoredAt
         }

@@ -79,6 +79,12 @@ final class MediaGateway: MediaService, @unchecked Sendable {
 
     // MARK: Cluster
 
+    /// The record, with a new hold if it is that of an expired picture in use; `nil` if that is not known.
+    func revived(_ record: StoredFile, of file: FileID) async -> StoredFile? {
+        guard !record.isKept(at: ExpiryClock.now), let registers else { return record }
+        return await registers.revived(record, of: file, lifetime: .days(limits.days), at: WallClock.now)
+    }
+
     /// Uses a new ring.
     func adopt(_ ring: RingTable, of cluster: ClusterID) {
         self.cluster.withLock { $0 = cluster }

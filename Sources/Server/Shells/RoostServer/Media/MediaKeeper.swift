@@ -102,6 +102,8 @@ struct MediaKeeper: Sendable {
     private func tend(_ listing: MediaListing) async {
         let now = ExpiryClock.now
         let (file, record) = (listing.file, listing.record)
+        guard let revived = await gateway.revived(record, of: file) else { return }
+        guard revived == record else { return store.adopt(file, revived) }
         // Deletes the bytes. The record stays until all deletions in it have ended.
         let isKept = record.isKept(at: now)
         if listing.hasBytes, !isKept { store.perform(.copy(file, record)) { _, _ in } }

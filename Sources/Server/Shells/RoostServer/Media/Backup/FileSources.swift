@@ -65,7 +65,10 @@ struct FileSources: Sendable {
             answered.append(node)
         }
         try requireMajority(of: slot(of: file), among: answered)
-        return merged?.isKept(at: ExpiryClock.now) == true ? merged : nil
+        guard let merged else { return nil }
+        // A picture whose profile or group is out of reach may still be shown. A restore asks again.
+        guard let record = await media.revived(merged, of: file) else { return merged }
+        return record.isKept(at: ExpiryClock.now) ? record : nil
     }
 
     /// The first copy of a part that has this digest; `nil` if there is none.
