@@ -82,6 +82,8 @@ actor ClusterSurveyor {
         for (node, reply) in await asking.value {
             if let part = reply.answer, part.isInRange { parts[node.description] = part }
         }
+        // First, so that this node's part is not from before the reading.
+        let isBackupKnown: Bool = await notes.isBackupKnown
         let ownPart: NodeContribution = await contribution()
         await inheritMemory(from: record?.members.map(\.id) ?? [], parts, uptimeMs: ownPart.figures.uptimeMs)
         parts[own.description] = ownPart
@@ -115,9 +117,7 @@ actor ClusterSurveyor {
         if let restoration = record?.restoration, !restoration.isRewind {
             view.backup = LastBackup(atMs: restoration.backupAt)
         }
-        view.backupKnown = await notes.isBackupKnown
-        // This node's part may be from before the first reading.
-        if let last = await notes.backup, last.atMs > view.backup?.atMs ?? 0 { view.backup = last }
+        view.backupKnown = isBackupKnown
         if let restoration = record?.restoration, restoration.isUnderWay {
             view.restoringSinceMs = restoration.restoredAt
         }

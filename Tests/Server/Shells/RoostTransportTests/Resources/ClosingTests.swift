@@ -25,11 +25,23 @@ import Testing
 
     init() throws { asia = try #require(ClusterID("c44536d1-30cc-49ea-bd2c-6c1c422ad0fe")) }
 
-    @Test func `the first format is read`() async throws {
+    private func opened(_ name: String, at address: Address) async throws -> MemoryRegisters {
         let tests = (0..<5).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
-        let sample = Array(try Data(contentsOf: tests.appending(path: "released/records/closings")))
+        let sample = Array(try Data(contentsOf: tests.appending(path: "released/records/\(name)")))
         let registers = MemoryRegisters()
-        _ = await registers.perform(.change(Closings.address(of: Closings.key), .replace([], with: sample)))
+        _ = await registers.perform(.change(address, .replace([], with: sample)))
+        return registers
+    }
+
+    @Test func `the first list of known clusters is read, and grows`() async throws {
+        let registers = try await opened("known-clusters", at: KnownClusters.address(of: KnownClusters.key))
+        try await KnownClusters.add(["\(asia)"], to: registers)
+        let starts = try await KnownClusters.all(in: registers).map { String($0.prefix(4)) }
+        #expect(starts == ["000e", "c445", "c5c1"])
+    }
+
+    @Test func `the first format is read`() async throws {
+        let registers = try await opened("closings", at: Closings.address(of: Closings.key))
         let closings = try await Closings(in: registers)
         #expect(closings[asia] == Closings.Entry(into: "europe", isEmpty: true))
     }
