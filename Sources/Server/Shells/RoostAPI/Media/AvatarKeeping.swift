@@ -100,11 +100,10 @@ extension RegisterService {
     package func revived(_ record: StoredFile, of file: FileID, lifetime: TimeSpan, at now: WallTime) async
         -> StoredFile?
     {
-        guard !record.isCopy else { return record }
         var record: StoredFile = record
-        for hold in record.holds where !hold.isDeleted && hold.account == hold.account.whole.part(.avatar) {
-            guard let isShown = await shows(file, asAvatarOf: hold.account.whole) else { return nil }
-            if isShown { record.keep(asAvatarOf: hold.account.whole, until: now + lifetime, at: now) }
+        for owner in record.pictureHolders {
+            guard let isShown = await shows(file, asAvatarOf: owner) else { return nil }
+            if isShown { record.keep(asAvatarOf: owner, until: now + lifetime, at: now) }
         }
         return record
     }
@@ -120,5 +119,12 @@ extension RegisterService {
             return false
         }
         return FileID(account.profile.avatar.text) == file
+    }
+}
+
+extension StoredFile {
+    /// The profiles and groups that may still show the file.
+    package var pictureHolders: [Address] {
+        holds.filter { !$0.isDeleted && $0.account == $0.account.whole.part(.avatar) }.map(\.account.whole)
     }
 }

@@ -64,6 +64,10 @@ struct FileHandoff {
                 if await !isGone(file) { pending.append(file) }
                 continue
             }
+            guard await gateway.confirms(listing) else {
+                pending.append(file)
+                continue
+            }
             // If the bytes are in a bucket, the owners still need the record.
             guard listing.hasBytes || gateway.filesMove || fault != nil, listing.record.isKept(at: ExpiryClock.now)
             else { continue }

@@ -95,10 +95,10 @@ extension MediaKeeper {
     private func offer(_ file: FileID, to peer: NodeID) async -> MediaAnswer? {
         guard !Task.isCancelled else { return nil }
         guard await gateway.owners(of: file)?.contains(peer) == true,
-            let record = await store.listing(of: file)?.record,
-            !record.isOver(at: ExpiryClock.now)
+            let listing = await store.listing(of: file), !listing.record.isOver(at: ExpiryClock.now)
         else { return .done }
-        return await askWhenFree(.copy(file, record), of: peer)
+        guard await gateway.confirms(listing) else { return .refused(.busy) }
+        return await askWhenFree(.copy(file, listing.record), of: peer)
     }
 
     /// Deletes the files of a slot that belongs to others. Returns whether none has to wait.
@@ -114,7 +114,7 @@ extension MediaKeeper {
             // The bytes move to the bucket before anything else can delete them here. A round does that.
             if gateway.filesMove, listing.hasBytes { continue }
             if store.fault(of: file)?.isLost == true { continue }
-            var isEverywhere = true
+            var isEverywhere: Bool = await gateway.confirms(listing)
             for owner in owners where isEverywhere {
                 guard let answer = await askWhenFree(.copy(file, listing.record), of: owner) else { return false }
                 isEverywhere = answer == .done

@@ -55,13 +55,16 @@ struct MediaKeeper: Sendable {
 
     /// Walks through the index, and reads only the records of files that need work.
     private func walk() async {
+        // Nobody can read these pictures until their holds are renewed, so they do not wait for the next round.
+        var waiting: [FileID: IndexedFile] = [:]
         for round in 0... {
             var deleted = DeletedHolders()
             for start in stride(from: 0, to: FileIndex.places.count, by: MediaKeeper.placesInStep) {
                 store.expireUploads()
                 for entry in entries(in: start..<start + MediaKeeper.placesInStep) where !Task.isCancelled {
-                    await visit(entry, &deleted)
+                    if await !visit(entry, &deleted) { waiting[entry.file] = entry }
                 }
+                while let (file, entry) = waiting.first, await visit(entry, &deleted) { waiting[file] = nil }
                 guard await Task.rest(for: round == 0 ? MediaKeeper.shortPause : MediaKeeper.pause) else { return }
             }
             await store.survey()
@@ -75,15 +78,17 @@ struct MediaKeeper: Sendable {
         }
     }
 
-    private func visit(_ entry: IndexedFile, _ deleted: inout DeletedHolders) async {
+    /// Returns false if the file needs another visit soon.
+    private func visit(_ entry: IndexedFile, _ deleted: inout DeletedHolders) async -> Bool {
         // By the wall clock, so that holds are prolonged while deletions wait after a jump.
         var needsWork: Bool = entry.dueAt <= WallClock.now
         if let registers = gateway.registers {
             for name in entry.holders where !needsWork { needsWork = await deleted.contains(name, asking: registers) }
         }
-        guard needsWork, let listing = await store.listing(of: entry.file) else { return }
-        guard await !endHolds(in: listing, of: &deleted) else { return }
-        await tend(listing)
+        guard needsWork, let listing = await store.listing(of: entry.file) else { return true }
+        guard await gateway.confirms(listing) else { return false }
+        if await !endHolds(in: listing, of: &deleted) { await tend(listing) }
+        return true
     }
 
     /// Ends the holds of deleted accounts, here and at the other owners. Returns whether there were any.
@@ -102,8 +107,6 @@ struct MediaKeeper: Sendable {
     private func tend(_ listing: MediaListing) async {
         let now = ExpiryClock.now
         let (file, record) = (listing.file, listing.record)
-        guard let revived = await gateway.revived(record, of: file) else { return }
-        guard revived == record else { return store.adopt(file, revived) }
         // Deletes the bytes. The record stays until all deletions in it have ended.
         let isKept = record.isKept(at: now)
         if listing.hasBytes, !isKept { store.perform(.copy(file, record)) { _, _ in } }

@@ -22,6 +22,11 @@ struct FileRestorer: Sendable {
             record = await registers.prolonged(
                 record, of: part.file, lifetime: .days(media.limits.days), at: WallClock.now)
         }
+        if let revived = await media.revived(record, of: part.file) { return try await store(part, as: revived) }
+        // Its profile or group is out of reach, as before a region's link. The rounds ask again.
+        for owner in record.pictureHolders {
+            record.keep(asAvatarOf: owner, until: WallClock.now + .days(1), at: WallClock.now)
+        }
         return try await store(part, as: record)
     }
 
