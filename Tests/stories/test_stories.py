@@ -13,10 +13,13 @@ from .search import Search
 
 pytestmark = pytest.mark.needs("libfaketime")
 WRITTEN = sorted(pathlib.Path(__file__).with_name("written").glob("*.txt"))
+# A terminal has once stayed disconnected in this story, under a shifted clock. The cause is not known.
+LONG = {"streams-keep-their-order"}
 FRESH = 300
 
 
-@pytest.mark.parametrize("path", WRITTEN, ids=lambda path: path.stem)
+@pytest.mark.parametrize("path", [
+    pytest.param(path, id=path.stem, marks=[pytest.mark.long] * (path.stem in LONG)) for path in WRITTEN])
 def test_a_written_story_keeps_the_promises(roost, path):
     if failure := Search(roost, PATIENCE, shrinks=False).play(path.stem, step.read(path.read_text()), is_written=True):
         pytest.fail(failure, pytrace=False)
