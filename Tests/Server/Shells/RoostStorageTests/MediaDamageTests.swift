@@ -177,7 +177,7 @@ import Testing
         #expect(await node.store.ask(.copy(file, longer)) == .done)
         node.stop()
         for (bytes, path) in zip(older, paths) { try scratch.write(bytes, to: path) }
-        #expect(try await faultsAfterStart() == 1, "before a backup takes the older record")
+        #expect(try await faultsAfterStart() == 0)
         let later = try await start(at: 10000)
         #expect(await later.store.ask(.find(file)) == .refused(.failed))
         later.store.adopt(file, longer)

@@ -71,13 +71,9 @@ final class FileList: Sendable {
     /// The files that belong into one of the 256 folders.
     func listing(_ index: Int) -> [FileID] { state.withLock { Array($0.rows[index].keys) } }
 
-    /// Whether the node should still have a file, although its record is missing, or is an older one that ends early.
-    /// That must show while a backup has the newer one. Only the hold of a picture or a chat backup renews itself.
+    /// Whether the node should still have a file, although its record is missing, or is an older one that has run out.
     func misses(_ file: FileID, with record: StoredFile?, at now: WallTime) -> Bool {
-        guard isAhead(of: record, of: file, at: now) else { return false }
-        guard let record, record.isKept(at: now) else { return true }
-        let isRenewed: Bool = record.holds.contains { !$0.isDeleted && $0.account.kind == .part }
-        return !isRenewed && record.keptUntil < state.withLock { $0[file]?.keptUntil ?? 0 }
+        record?.isKept(at: now) != true && isAhead(of: record, of: file, at: now)
     }
 
     /// Takes over a record that is on the disk, unless it is older than the row. Call it on the file's writer.
