@@ -11,6 +11,7 @@ import pytest
 from harness import nodes, regions
 from harness.certificates import Authority
 from harness.waiting import PATIENCE, wait_for
+from media.stored import has_checked
 from operators.restoring.case import TUS, admin, ask, copies, upload
 from operators.single_sign_on.provider import CLIENT, SECRET, Provider
 from operators.test_rewinds import CutLogs
@@ -188,6 +189,7 @@ class Closing(Globe):
         # Then one pass is enough. A second could find that the damage has become an open loss.
         self.close()
         self.close("--cancel")
+        wait_for("the node's own check, which would open a loss too", lambda: has_checked(self.asia), 0.5)
         file = upload(self.asia, self.bob.token, nodes.random_file(self.folder, 9))
         (copy,) = copies([self.asia], file)
         with copy.open("r+b") as stored:
