@@ -88,7 +88,7 @@ export class ClientSession {
 
     /** When to call `wake`. */
     get nextDeadlineMs() {
-        if (!this.isOnline) return Infinity;
+        if (!this.isOnline) return this.#link === "greeting" ? this.#heardAtMs + silenceMaxMs : Infinity;
         const silence = this.#heardAtMs + (this.#isPinged ? silenceMaxMs : pingAfterMs);
         return Math.min(
             silence, this.#outbox.nextRetryMs, this.#watchAtMs ?? Infinity, this.#receiptsAtMs ?? Infinity,
@@ -216,7 +216,7 @@ export class ClientSession {
      * @returns {Action[]}
      */
     wake(nowMs) {
-        if (!this.isOnline) return [];
+        if (!this.isOnline && nowMs < this.nextDeadlineMs) return [];
         if (nowMs >= this.#heardAtMs + silenceMaxMs) return [{ type: "abort" }];
         /** @type {Action[]} */
         const actions = [];

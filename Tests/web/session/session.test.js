@@ -200,6 +200,15 @@ test("stale messages give their numbers back, unless a retry is on its way", () 
     same([session.received({ error }, 1000), session.unsentCount], [[], 2]);
 });
 
+test("a connection that is never welcomed ends", () => {
+    const session = online();
+    session.disconnected(1006, "");
+    same(session.wake(silenceMaxMs), []);
+    session.connected(0);
+    same([session.nextDeadlineMs, session.wake(silenceMaxMs - 1)], [silenceMaxMs, []]);
+    same(kinds(session.wake(silenceMaxMs)), ["abort"]);
+});
+
 test("a silent connection is aborted, and a replaced one stays closed", () => {
     const session = online();
     same(kinds(session.wake(silenceMaxMs)), ["abort"]);

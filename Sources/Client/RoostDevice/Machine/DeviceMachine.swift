@@ -85,7 +85,7 @@ public struct DeviceMachine: Sendable {
 
     /// When to call ``wake(now:)``.
     public var nextDeadline: Instant {
-        isOnline ? min(session.nextDeadline, wakeAt) : .distantFuture
+        isOnline ? min(session.nextDeadline, wakeAt) : session.nextDeadline
     }
 
     /// Returns what the events since the last call have led to.

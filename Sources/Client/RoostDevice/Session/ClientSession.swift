@@ -94,7 +94,9 @@ public struct ClientSession: Sendable {
 
     /// When to call ``wake(now:into:)``.
     public var nextDeadline: Instant {
-        guard link == .online else { return .distantFuture }
+        guard link == .online else {
+            return link == .greeting ? lastReceivedAt + ClientSession.silenceMax : .distantFuture
+        }
         let silence = lastReceivedAt + (pingedAt == nil ? ClientSession.pingAfter : ClientSession.silenceMax)
         let watching = min(silence, watchRetryAt ?? .distantFuture, receiptsDueAt ?? .distantFuture)
         return state.outbound.reduce(watching) { min($0, $1.retryAt ?? .distantFuture) }
@@ -168,7 +170,7 @@ public struct ClientSession: Sendable {
 
     /// ``nextDeadline`` has passed.
     public mutating func wake(now: Instant, into actions: inout [Action]) {
-        guard link == .online else { return }
+        guard link == .online || now >= nextDeadline else { return }
         if now >= lastReceivedAt + ClientSession.silenceMax { return actions.append(.abort) }
         if pingedAt == nil, now >= lastReceivedAt + ClientSession.pingAfter {
             pingedAt = now

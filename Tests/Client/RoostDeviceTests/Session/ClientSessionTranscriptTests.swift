@@ -243,6 +243,16 @@ import Testing
         #expect(second.compose("c") == [.save, .write(.send(second.send(3, "c")))])
     }
 
+    @Test func `a connection that is never welcomed ends`() {
+        var client = Client()
+        _ = client.connect()
+        #expect(client.session.nextDeadline == client.now + ClientSession.silenceMax)
+        client.now = client.now + ClientSession.pingAfter
+        #expect(client.wake().isEmpty)
+        client.now = client.now + ClientSession.silenceMax
+        #expect(client.wake() == [.abort])
+    }
+
     @Test func `after silence the client pings, then disconnects`() {
         var client = Client.online()
         client.now = client.session.nextDeadline
