@@ -23,7 +23,7 @@ class Service(contextlib.ExitStack):
         self.roost, self.client, self.port = roost, client, port
         self.folder = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory(prefix="roost-restored-")))
         self.clock = types.SimpleNamespace(script=str)
-        self.nodes = []
+        self.nodes, self.options = [], OPTIONS
 
     def start(self, size):
         """Deletes all nodes with their disks, and starts new ones without a ring."""
@@ -31,7 +31,8 @@ class Service(contextlib.ExitStack):
             node.kill()
             shutil.rmtree(node.folder)
         seeds = ",".join(f"127.0.0.1:{self.port + 10 * number + 1}" for number in range(size))
-        self.nodes = [nodes.Node(self.roost, self.folder, number, self.port, seeds, OPTIONS) for number in range(size)]
+        self.nodes = [
+            nodes.Node(self.roost, self.folder, number, self.port, seeds, self.options) for number in range(size)]
         for node in self.nodes:
             self.callback(node.kill)
             node.start()
