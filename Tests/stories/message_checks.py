@@ -67,7 +67,7 @@ def ticks(world):
     for message in world.model.messages:
         if not is_watched(world, message):
             continue
-        state, sender = mark(world, message), world.devices[message.device]
+        state = mark(world, message)
         if state == "✓✓" and not isinstance(message.chat, Group) and not has_shown(world, message.chat, message):
             yield Finding("no tick of a message is false", message.text)
         for reader in message.due:
@@ -76,12 +76,7 @@ def ticks(world):
             detail = f"{reader.name} lacks {message.text} {state}"
             if state == "✓✓" and isinstance(message.chat, Group) and reader in message.chat.members:
                 yield Finding("no tick of a group's message is false", detail)
-            if reader not in message.at_risk:
-                yield Finding(TOLD_RULE, detail)
-            elif not re.search(
-                    f"restored from a backup|lost your messages to {reader.name},",
-                    sender.output().partition(message.text)[2]):
-                yield Finding("a sender is told of the restore that lost a message", detail)
+            yield Finding(TOLD_RULE, detail)
 
 
 def histories(world):

@@ -1,11 +1,13 @@
-"""Stories with real nodes and terminals: the written ones, and with --long fresh ones. STORIES_SEED repeats those."""
+"""Stories with real nodes and terminals: written and seeded ones, and with --long fresh ones from STORIES_SEED."""
 
 import os
 import pathlib
 import random
+import subprocess
 
 import pytest
 
+from harness import build
 from harness.waiting import PATIENCE
 
 from . import step
@@ -23,6 +25,12 @@ FRESH = 300
 def test_a_written_story_keeps_the_promises(roost, path):
     if failure := Search(roost, PATIENCE, shrinks=False).play(path.stem, step.read(path.read_text()), is_written=True):
         pytest.fail(failure, pytrace=False)
+
+
+def test_seeded_stories_keep_the_promises(roost):
+    # In this process, Hypothesis would also draw from the constants of every test.
+    words = "stories", roost, "--seed", 1, "--count", 3, "--jobs", 1, "--patience", PATIENCE
+    assert subprocess.run([build.ROOT / "Tests/tool", *map(str, words)]).returncode == 0
 
 
 @pytest.mark.long
