@@ -48,7 +48,9 @@ class SignUp(Step):
         result = world.sites[self.region].attempt("user", "release", self.name, "--yes")
         if "first see roost losses" in result.stderr:
             raise Declined
-        assert result.returncode == 0 or "nothing to release" in result.stderr, result.stderr
+        # The second wording is that of release 0.7.
+        is_free = "nothing to release" in result.stderr or "it is free" in result.stderr
+        assert result.returncode == 0 or is_free, result.stderr
 
     def start_device(self, world):
         model = world.model
