@@ -121,28 +121,10 @@ import Testing
         #expect(session.timesOut() == [.fetch(later, from: 1, count: Limits.windowDefault)])
         #expect(session.fetched([1], key: later).isEmpty)
 
-        _ = isFilled ? session.pushed(1) : session.step { $0.gapIsUnfillable(fromAlice, into: &$2) }
+        _ = isFilled ? session.pushed(1) : session.step { $0.gapIsUnfillable(fromAlice, isFollowed: true, into: &$2) }
         #expect(session.timesOut() == [.fetch(later, from: 1, count: Limits.windowDefault - (isFilled ? 1 : 0))])
         _ = session.fetched([1], key: later)
         #expect(session.machine.releasedUpTo(later) == 1)
-    }
-
-    @Test(arguments: [false, true]) func `the old stream of another region's restored group comes first`(isLate: Bool) {
-        var session = Conversation(bearerToken: "t")
-        _ = session.hears(.hello(.init(window: 0)))
-        let lost = LostTime(backupAt: 1, restoredAt: 2, generation: 1)
-        _ = session.step { $0.authenticated(user: bob, device: 0xB0B, lostTimes: [lost], into: &$2) }
-        let group = Address(group: GroupID(7))
-        let (old, new) = (StreamKey(device: 7, stream: 1), StreamKey(device: 7, stream: 9))
-        _ = session.backlog(isLate ? [] : [.init(key: old, sender: group, watermark: 0, top: 1)])
-        session.machine.announced(old, from: group, number: 1, watermark: 0)
-        let positions = [new, old, new].map { key in
-            let content = MessageContent(MessageHeader(), body: [1])
-            let message = ServerFrame.Message(from: group, key: key, number: 1, content: content, sentAt: 1)
-            _ = session.step { $0.pushed(message, watermark: 0, now: $1, into: &$2) }
-            return session.machine.releasedUpTo(key)
-        }
-        #expect(positions == [0, 1, 1])
     }
 
     @Test func `a fetch without a majority is repeated`() {

@@ -17,9 +17,10 @@ extension SessionMachine {
         state = .live
         lastProgress = now
         for stream in streams {
-            learn(stream.key, from: stream.sender, watermark: stream.watermark, known: stream.top)
+            announced(stream.key, from: stream.sender, number: stream.top, watermark: stream.watermark)
             if let delivery = deliveries[stream.key], delivery.released < stream.top {
                 drainTargets[stream.key] = stream.top
+                if !stream.sender.isGroup { order?.add(ofDevice: stream.key, upTo: stream.top) }
             }
         }
         finishDraining(into: &actions)
@@ -27,9 +28,8 @@ extension SessionMachine {
 
     /// An owner that returned after the session went live reports its messages.
     public mutating func backlogGrew(_ streams: [BacklogStream]) {
-        guard state == .live else { return }
         for stream in streams {
-            learn(stream.key, from: stream.sender, watermark: stream.watermark, known: stream.top)
+            announced(stream.key, from: stream.sender, number: stream.top, watermark: stream.watermark)
         }
     }
 
@@ -40,7 +40,9 @@ extension SessionMachine {
     ) {
         guard state == .live else { return }
         learn(message.key, from: message.from, watermark: watermark, known: message.number)
-        guard let delivery = deliveries[message.key], delivery.isNext(message), canDeliver else { return }
+        guard let delivery = deliveries[message.key], delivery.isNext(message), canDeliver else {
+            return noteGroupBacklog(message.key)
+        }
         release(message, now: now, into: &actions)
         finishDraining(into: &actions)
     }
@@ -51,6 +53,7 @@ extension SessionMachine {
     ) {
         guard state == .live else { return }
         learn(key, from: sender, watermark: watermark, known: number)
+        noteGroupBacklog(key)
     }
 
     /// A majority has returned its messages of a stream from some number on: the union, ascending.
@@ -70,6 +73,7 @@ extension SessionMachine {
                 release(message, now: now, into: &actions)
             }
         }
+        if !messages.isEmpty { noteGroupBacklog(key) }
         // A number without a majority was never `sent`: the stream waits until its sender sends it again.
         if let delivery = deliveries[key], delivery.known > delivery.released, lagging.contains(key) {
             postpone(key, hasMoved: delivery.released != before)
@@ -93,12 +97,19 @@ extension SessionMachine {
         lagging.removeAll()
         unfilled.removeAll()
         drainTargets.removeAll()
+        order?.removeAll()
         fetching = nil
     }
 
     /// No owner has the next message of a stream, so it was never `sent`. `drained` does not wait for its sender.
-    public mutating func gapIsUnfillable(_ key: StreamKey, into actions: inout [SessionAction]) {
-        retryStreams(behind: key)
+    /// Nor do later streams, unless messages of a group follow the gap: the owners close such a gap at once.
+    public mutating func gapIsUnfillable(_ key: StreamKey, isFollowed: Bool, into actions: inout [SessionAction]) {
+        if isFollowed, deliveries[key]?.sender.isGroup == true {
+            // Closing needs the group's region, which may be cut off.
+            for later in order?.streams(behind: key) ?? [] { drainTargets.removeValue(forKey: later) }
+        } else if let known = deliveries[key]?.known {
+            passBacklog(key, upTo: known)
+        }
         drainTargets.removeValue(forKey: key)
         finishDraining(into: &actions)
     }
@@ -262,13 +273,15 @@ extension SessionMachine {
     ) {
         if let index = deliveries.index(forKey: key) {
             // The device stored these messages in an earlier connection.
-            if watermark > deliveries.values[index].released { deliveries.values[index].pass(upTo: watermark) }
+            if watermark > deliveries.values[index].released {
+                deliveries.values[index].pass(upTo: watermark)
+                passBacklog(key, upTo: watermark)
+            }
             if known > deliveries.values[index].known { deliveries.values[index].known = known }
         } else {
             if deliveries.count >= Limits.openStreamsMax { forgetQuietDelivery() }
             deliveries[key] = DeliveryStream(
                 sender: sender, released: watermark, acknowledged: watermark, known: max(known, watermark))
-            if isRestored, sender.isGroup { awaitStreams(before: key) }
         }
         noteLag(key)
     }
@@ -279,38 +292,36 @@ extension SessionMachine {
             lagging.append(key)
         } else if !lagging.isEmpty {
             lagging.remove(key)
-            guard !unfilled.isEmpty else { return }
-            unfilled.remove(key)
-            retryStreams(behind: key)
+            if !unfilled.isEmpty { unfilled.remove(key) }
         }
     }
 
-    /// A restored group can deliver the rest of an old stream after the session went live. That is a backlog too.
-    private mutating func awaitStreams(before key: StreamKey) {
-        for older in lagging where older.device == key.device && older.stream < key.stream {
-            drainTargets[older] = deliveries[older]?.known
-        }
+    /// All that waits on a group's stream holds its later streams, also if it came after the session went live.
+    private mutating func noteGroupBacklog(_ key: StreamKey) {
+        guard order != nil, let delivery = deliveries[key], delivery.sender.isGroup else { return }
+        if delivery.known > delivery.released { order?.add(ofGroup: key, upTo: delivery.known) }
     }
 
-    /// A backlog has ended. The streams that it held count as new gaps again: a busy session fetches no others.
-    private mutating func retryStreams(behind key: StreamKey) {
-        guard isRestored, drainTargets[key] != nil else { return }
+    /// At the end of a backlog, the streams that it held count as new gaps again: a busy session fetches no others.
+    private mutating func passBacklog(_ key: StreamKey, upTo number: StreamNumber) {
+        guard order?.pass(key, upTo: number) == true, !unfilled.isEmpty else { return }
         unfilled = unfilled.filter { $0.device != key.device || $0 == key }
     }
 
-    /// Whether messages wait on an earlier stream of the same group or device. Owners list them in that order.
-    private func hasOlderBacklog(than key: StreamKey) -> Bool {
-        for (older, target) in drainTargets where older.device == key.device {
-            guard let delivery = deliveries[older] else { continue }
-            if delivery.sender.isGroup ? older.stream >= key.stream : older.isCopy { continue }
-            if older == key { return false }
-            if delivery.released < target { return true }
+    /// Counts a message as released, unless it must wait for an earlier stream.
+    private mutating func takeTurn(_ key: StreamKey, number: StreamNumber, isOfGroup: Bool) -> Bool {
+        guard let earlier = order?.stream(before: key, isOfGroup: isOfGroup) else {
+            passBacklog(key, upTo: number)
+            return true
         }
+        noteGroupBacklog(key)
+        // Only a fetch shows that the owners have closed its gap.
+        if isOfGroup { unfilled.remove(earlier) }
         return false
     }
 
     private mutating func release(_ message: ServerFrame.Message, now: Instant, into actions: inout [SessionAction]) {
-        if isRestored, message.from.isGroup || !message.key.isCopy, hasOlderBacklog(than: message.key) { return }
+        if order != nil, !takeTurn(message.key, number: message.number, isOfGroup: message.from.isGroup) { return }
         guard let index = deliveries.index(forKey: message.key) else { return }
         var message = message
         let next = deliveries.values[index].released.next

@@ -88,8 +88,8 @@ public struct SessionMachine: Sendable {
     /// The streams of the backlog and their highest numbers. The client gets `drained` once all of these are released.
     var drainTargets: OrderedDictionary<StreamKey, StreamNumber> = [:]
     var hasDrained = false
-    /// Whether some region has lost data, so that a sender or a group can have messages for the device on two streams.
-    var isRestored = false
+    /// `nil` unless some region has lost data.
+    var order: StreamOrder?
     /// Streams with known messages that are not released yet.
     var lagging: OrderedSet<StreamKey> = []
     /// The lagging streams whose last fetch brought nothing. A sender can cause these, so they must not delay others.
@@ -204,7 +204,7 @@ public struct SessionMachine: Sendable {
         self.device = device
         self.ownDevices = ownDevices + [device]
         self.window = window
-        isRestored = restoredAt > 0 || !lostTimes.isEmpty
+        if restoredAt > 0 || !lostTimes.isEmpty { order = StreamOrder() }
         state = .subscribing
         let welcome = ServerFrame.Welcome(
             user: user, device: device, node: nodeName, window: window, nodes: nodes, endingDevices: endingDevices,
@@ -260,6 +260,7 @@ public struct SessionMachine: Sendable {
         lagging.removeAll()
         unfilled.removeAll()
         drainTargets.removeAll()
+        order = nil
         actions.append(.close(code))
     }
 

@@ -152,7 +152,7 @@ extension SessionMachine {
         }
         fetched(key, frames, watermark: answer.watermark, now: now, into: &actions)
         if isOfAll && !answer.isDamaged && !answer.continues(at: from) || shown.isEmpty && !answer.messages.isEmpty {
-            gapIsUnfillable(key, into: &actions)
+            gapIsUnfillable(key, isFollowed: !shown.isEmpty, into: &actions)
         }
     }
 }
