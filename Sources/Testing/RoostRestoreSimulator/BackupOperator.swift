@@ -71,7 +71,7 @@ struct BackupOperator {
         let restoration: Restoration = Restoration(
             origin: backup.ring.origin, generation: (backup.ring.restoration?.generation ?? 0) + 1,
             backupAt: backup.time, restoredAt: hosts.wallTime, isUnderWay: true)
-        hosts.createRing(in: region, slots: slots, restoration: restoration)
+        try insist(on: "a new node") { hosts.createRing(in: region, slots: slots, restoration: restoration) ? () : nil }
         return try insist(on: "the new ring") { hosts.hasAdoptedRing(region) ? restoration : nil }
     }
 

@@ -49,7 +49,12 @@ struct SimulatedDrain {
     /// The operator stops the node at once, or lets clients in again.
     private static func end(on node: SimulatedNode, in run: inout Simulation) {
         run.journal.note(.drain, UInt64(node.index), 1, saying: "n\(node.index) is drained")
-        if !node.sessions.isEmpty { run.violate(.drains, "n\(node.index) is drained, and still has clients") }
+        let hasGuests: Bool = run.guests.links.contains {
+            $0.link.node == node.index && $0.link.incarnation == node.incarnation
+        }
+        if hasGuests || !node.sessions.isEmpty {
+            run.violate(.drains, "n\(node.index) is drained, and still has clients")
+        }
         run.record.drained += node.drain.take()?.machine.dismissed ?? 0
         guard run.isFaulty, run.random.below(2) == 0 else { return }
         run.control(node.index) { $0.leave(now: $1, into: &$2) }

@@ -25,7 +25,10 @@ package final class SimulatedHosts {
 
     package func note(_ text: @autoclosure () -> String) { cluster.simulation.journal.note(.story, saying: text()) }
 
-    package func violate(_ rule: Invariant, _ text: String) { cluster.simulation.violate(rule, text) }
+    /// Time stops at the first violation, so later ones would be false.
+    package func violate(_ rule: Invariant, _ text: String) {
+        if cluster.violations.isEmpty { cluster.simulation.violate(rule, text) }
+    }
 
     /// Creates an account with one device, in any region.
     package func register(_ name: UserName) -> AccessToken {
@@ -69,12 +72,14 @@ package final class SimulatedHosts {
         }
     }
 
-    /// Asks the waiting nodes of a region to form a cluster that takes a backup.
-    package func createRing(in region: Int, slots: SlotCount, restoration: Restoration) {
+    /// Asks the waiting nodes of a region to form a cluster that takes a backup. `false` if the first is down.
+    package func createRing(in region: Int, slots: SlotCount, restoration: Restoration) -> Bool {
+        guard nodes[nodes.occupants[region]].isRunning else { return false }
         let count: Int = nodes.occupants.count { nodes.region(of: $0) == region }
         cluster.simulation.control(nodes.occupants[region]) {
             $0.initRequested(token: 1, expected: count, slotCount: slots, restoration: restoration, now: $1, into: &$2)
         }
+        return true
     }
 
     /// Asks any running node of a region for a change.
