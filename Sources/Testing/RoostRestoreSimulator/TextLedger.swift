@@ -90,9 +90,11 @@ package final class TextLedger {
         guard texts[index].holders.insert(reader).inserted else {
             return text.mayRepeat ? nil : "\(reader) gets \(name(index)) twice"
         }
-        let earlier: Int? = texts[..<index].firstIndex {
-            $0.author == text.author && $0.to == text.to && $0.isOwed(to: reader)
-        }
+        let isAlike: (Text) -> Bool = { $0.author == text.author && $0.to == text.to }
+        // An excused text need not come, but it must not come late.
+        let later: Int? = texts[(index + 1)...].firstIndex { isAlike($0) && $0.holders.contains(reader) }
+        if let later, !text.mayRepeat { return "\(reader) gets \(name(index)) after text \(later)" }
+        let earlier: Int? = texts[..<index].firstIndex { isAlike($0) && $0.isOwed(to: reader) }
         return earlier.map { "\(reader) gets \(name(index)), and lacks text \($0)" }
     }
 

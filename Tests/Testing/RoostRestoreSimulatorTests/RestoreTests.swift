@@ -15,6 +15,10 @@ struct RestoreTests {
         #expect(rescued > 0 && lost > 0)
     }
 
+    @Test func `the operator waits for a new node that is down`() {
+        #expect(RestoreSimulation(seed: 121, hasRegions: false).run().violation == nil)
+    }
+
     @Test func `a seed always gives the same restore`() {
         let reports = (0..<2).map { _ in RestoreSimulation(seed: 4, hasRegions: false).run() }
         #expect(reports[0] == reports[1])
@@ -57,5 +61,6 @@ struct RestoreTests {
         #expect(ledger.unfinished == "bob lacks text 2 from alice to bob")
         for _ in 0..<2 { #expect(ledger.receive(texts[2], by: bob) == nil) }
         #expect(ledger.unfinished == nil)
+        #expect(ledger.receive(texts[1], by: bob) == "bob gets text 1 from alice to bob after text 2")
     }
 }
