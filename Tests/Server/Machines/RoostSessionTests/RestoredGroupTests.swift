@@ -48,6 +48,17 @@ import Testing
         #expect(released(fetch([text(1, new)], of: new)) == [1])
     }
 
+    @Test(arguments: [false, true])
+    mutating func `each later message of the new stream makes the old one's gap new again`(isPushed: Bool) {
+        begin([old: 3, new: 1])
+        _ = findGap(before: [text(3, old)])
+        _ = session.timesOut()
+        _ = fetch([text(1, new)], of: new)
+        _ = findGap(before: [text(3, old)])
+        if isPushed { _ = push(2, new) } else { session.machine.announced(new, from: group, number: 2, watermark: 0) }
+        #expect(session.timesOut() == [.fetch(old, from: 1, count: Limits.windowDefault)])
+    }
+
     @Test mutating func `the new stream does not wait for an end of the old one that no owner has`() {
         begin([old: 3])
         #expect(findGap(before: []) == [.frame(.drained)])

@@ -299,7 +299,10 @@ extension SessionMachine {
     /// All that waits on a group's stream holds its later streams, also if it came after the session went live.
     private mutating func noteGroupBacklog(_ key: StreamKey) {
         guard order != nil, let delivery = deliveries[key], delivery.sender.isGroup else { return }
-        if delivery.known > delivery.released { order?.add(ofGroup: key, upTo: delivery.known) }
+        guard delivery.known > delivery.released else { return }
+        order?.add(ofGroup: key, upTo: delivery.known)
+        // Only a fetch shows that the owners have closed a gap, and a busy session fetches only new ones.
+        if let earlier = order?.stream(before: key, isOfGroup: true) { unfilled.remove(earlier) }
     }
 
     /// At the end of a backlog, the streams that it held count as new gaps again: a busy session fetches no others.
@@ -310,13 +313,11 @@ extension SessionMachine {
 
     /// Counts a message as released, unless it must wait for an earlier stream.
     private mutating func takeTurn(_ key: StreamKey, number: StreamNumber, isOfGroup: Bool) -> Bool {
-        guard let earlier = order?.stream(before: key, isOfGroup: isOfGroup) else {
+        guard order?.stream(before: key, isOfGroup: isOfGroup) != nil else {
             passBacklog(key, upTo: number)
             return true
         }
         noteGroupBacklog(key)
-        // Only a fetch shows that the owners have closed its gap.
-        if isOfGroup { unfilled.remove(earlier) }
         return false
     }
 
