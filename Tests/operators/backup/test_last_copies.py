@@ -26,11 +26,14 @@ def back_up(site, *options):
     site.ask("backup", *site.target, "--pace", 100, *options)
 
 
-def test_a_restore_without_media_keeps_the_backup_with_files(site):
+@pytest.mark.parametrize("has_notes", [True, False], ids=["today", "0.7"])
+def test_a_restore_without_media_names_the_backup_with_files_and_is_no_loss(site, has_notes):
     back_up(site, "--without-media")
+    for spare in [] if has_notes else site.backups.glob("*.spare"):
+        spare.unlink()
     assert "--number 1" in str(site.restore()["warnings"])
     site.wait_until_ready()
-    expect_hold_until_accepted(site, "uncheckedBackup")
+    assert causes(site) == []
 
 
 def test_a_restore_advises_a_backup_with_media_and_keeps_a_loss_without_its_note(site):

@@ -72,7 +72,8 @@ struct RestoreCommand: AsyncParsableCommand {
             let replay: ChangeReplay? = try await replaying.changes(
                 after: index, in: archive, saved, on: opened.display, isPartial: partial)
             let leftBehind: String? = await RestoreDoubt.leftBehind(by: index, in: archive)
-            if let leftBehind { opened.display.warn(leftBehind) }
+            let leftOut: String? = await RestoreDoubt.filesLeftOut(by: index, in: archive)
+            if let warning = leftBehind ?? leftOut { opened.display.warn(warning) }
             var former: FormerCluster?
             do {
                 former = try await FormerCluster(in: archive, saved)
