@@ -352,6 +352,8 @@ final class ShardShell: @unchecked Sendable {
 
     /// Passes a newly adopted ring to the machine.
     func adopt(_ ring: RingTable) {
+        // A restore or a move of slots ends with a new ring.
+        lastCounts.validUntil = .zero
         step { machine, actions in machine.ringAdopted(ring, now: .now, into: &actions) }
     }
 
