@@ -23,7 +23,7 @@ extension StoredFile {
         return othersUntil > now || holds.contains { !$0.isDeleted && $0.until > now && own.contains($0.account) }
     }
 
-    /// The profiles and groups that show the file, or did so, and whose hold ends before this time.
+    /// The profiles and groups that may still show the file, and whose hold ends before this time.
     public func avatarOwners(endingBefore end: WallTime) -> [Address] {
         avatarHolds.filter { $0.until < end }.map { $0.account.whole }
     }
@@ -31,5 +31,7 @@ extension StoredFile {
     /// When the first hold of a profile or a group ends.
     var firstAvatarEnd: WallTime { avatarHolds.map(\.until).min() ?? .highest }
 
-    private var avatarHolds: [Hold] { holds.filter { $0.account.text.hasSuffix("/\(StoredKind.avatar.rawValue)") } }
+    private var avatarHolds: [Hold] {
+        holds.filter { !$0.isDeleted && $0.account.text.hasSuffix("/\(StoredKind.avatar.rawValue)") }
+    }
 }

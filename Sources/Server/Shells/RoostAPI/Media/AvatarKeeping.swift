@@ -83,29 +83,19 @@ extension RegisterService {
     ///   - file: the file.
     ///   - lifetime: how long a hold lasts from now on, in milliseconds.
     ///   - now: the time, in milliseconds since 1970.
-    /// - Returns: the record, changed or not.
+    /// - Returns: the record, changed or not; `nil` if all holds have run out, as after a stop of weeks, and it is not
+    ///   known whether the picture is still shown.
     public func prolonged(
         _ record: StoredFile, of file: FileID, lifetime: TimeSpan, at now: WallTime
-    ) async -> StoredFile {
+    ) async -> StoredFile? {
         var record = record
-        for owner in record.avatarOwners(endingBefore: now + TimeSpan(nanoseconds: lifetime.nanoseconds / 2))
-        where await shows(file, asAvatarOf: owner) == true {
-            record.keep(asAvatarOf: owner, until: now + lifetime, at: now)
+        var isKnown: Bool = true
+        for owner in record.avatarOwners(endingBefore: now + TimeSpan(nanoseconds: lifetime.nanoseconds / 2)) {
+            let isShown: Bool? = await shows(file, asAvatarOf: owner)
+            if isShown == true { record.keep(asAvatarOf: owner, until: now + lifetime, at: now) }
+            if isShown == nil { isKnown = false }
         }
-        return record
-    }
-
-    /// For a record that nobody keeps: renews the hold of a picture that is still shown. It runs out if the nodes stop
-    /// for weeks. Returns `nil` if that is not known.
-    package func revived(_ record: StoredFile, of file: FileID, lifetime: TimeSpan, at now: WallTime) async
-        -> StoredFile?
-    {
-        var record: StoredFile = record
-        for owner in record.pictureHolders {
-            guard let isShown = await shows(file, asAvatarOf: owner) else { return nil }
-            if isShown { record.keep(asAvatarOf: owner, until: now + lifetime, at: now) }
-        }
-        return record
+        return isKnown || record.isKept(at: now) ? record : nil
     }
 
     /// Whether a profile or a group shows this file as its picture; `nil` if its owners cannot be reached.
@@ -119,12 +109,5 @@ extension RegisterService {
             return false
         }
         return FileID(account.profile.avatar.text) == file
-    }
-}
-
-extension StoredFile {
-    /// The profiles and groups that may still show the file.
-    package var pictureHolders: [Address] {
-        holds.filter { !$0.isDeleted && $0.account == $0.account.whole.part(.avatar) }.map(\.account.whole)
     }
 }

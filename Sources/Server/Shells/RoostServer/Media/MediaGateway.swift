@@ -79,15 +79,17 @@ final class MediaGateway: MediaService, @unchecked Sendable {
 
     // MARK: Cluster
 
-    /// The record, with a new hold if it is that of an expired picture in use; `nil` if that is not known.
-    func revived(_ record: StoredFile, of file: FileID) async -> StoredFile? {
-        guard !record.isKept(at: ExpiryClock.now), !record.pictureHolders.isEmpty else { return record }
-        return await registers?.revived(record, of: file, lifetime: .days(limits.days), at: WallClock.now)
+    /// The record, with new holds for a picture in use; `nil` if it has run out, and that is not known.
+    /// Unless `early`, a record that still keeps its file stays as it is.
+    func prolonged(_ record: StoredFile, of file: FileID, early: Bool = false) async -> StoredFile? {
+        guard early || !record.isKept(at: ExpiryClock.now), !record.avatarOwners(endingBefore: .highest).isEmpty
+        else { return record }
+        return await registers?.prolonged(record, of: file, lifetime: .days(limits.days), at: WallClock.now)
     }
 
     /// Whether a record on this disk says rightly if its file is needed. If not, it is renewed, or nobody knows yet.
     func confirms(_ listing: MediaListing) async -> Bool {
-        let record: StoredFile? = await revived(listing.record, of: listing.file)
+        let record: StoredFile? = await prolonged(listing.record, of: listing.file)
         if let record, record != listing.record { store.adopt(listing.file, record) }
         return record == listing.record
     }

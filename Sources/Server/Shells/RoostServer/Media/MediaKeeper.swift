@@ -126,9 +126,7 @@ struct MediaKeeper: Sendable {
     /// Extends the holds of profiles and groups that still show the file, and checks those of backups.
     private func prolong(_ record: StoredFile, of file: FileID) async {
         guard let registers = gateway.registers else { return }
-        var prolonged = await registers.prolonged(
-            record, of: file, lifetime: .days(gateway.limits.days),
-            at: WallClock.now)
+        var prolonged: StoredFile = await gateway.prolonged(record, of: file, early: true) ?? record
         // During a restore, the lists of the backups may not be there yet.
         if await gateway.currentRing()?.restoration?.stage != .filling {
             prolonged = await registers.checkingBackups(prolonged, of: file, at: WallClock.now)

@@ -168,18 +168,19 @@ import Testing
             _ = try await server.ask("PATCH", "/v1/me", #"{"avatar":"\#(file)"}"#, token: ada)
             let record = try #require(server.media.with { $0[0].records[file] })
             let now = record.keptUntil - .days(2)
-            func prolonged(_ record: StoredFile, at time: WallTime) async -> StoredFile {
+            func prolonged(_ record: StoredFile, at time: WallTime) async -> StoredFile? {
                 await server.registers.prolonged(
                     record, of: file, lifetime: .days(30), at: time)
             }
-            let month = await prolonged(record, at: now)
+            let month = try #require(await prolonged(record, at: now))
             #expect(month.keptUntil == now + .days(30))
             // Half of the time is left, so nobody needs to be asked.
             server.registers.fail(with: .unavailable)
             #expect(await prolonged(month, at: now + .days(15)) == month)
             #expect(await prolonged(month, at: now + .days(16)) == month, "the next round tries again")
+            #expect(await prolonged(month, at: now + .days(31)) == nil, "nobody may take it for expired")
             server.registers.fail(with: nil)
-            let longer = await prolonged(month, at: now + .days(16))
+            let longer = try #require(await prolonged(month, at: now + .days(16)))
             #expect(longer.keptUntil == now + .days(46))
             _ = try await server.ask("PATCH", "/v1/me", #"{"avatar":""}"#, token: ada)
             #expect(await prolonged(longer, at: now + .days(40)) == longer)

@@ -20,8 +20,20 @@ actor CopyCheck {
 
     init(abroad: ForeignFiles) { self.abroad = abroad }
 
+    /// The result of a request to the owners here. If it finds a copy, it is repeated after the check.
+    nonisolated func result(of request: MediaRequest, ask: () async -> CallResult<MediaReply>) async throws
+        -> CallResult<MediaReply>
+    {
+        let found: CallResult<MediaReply> = await ask()
+        guard case .find(let file) = request, case .file(let record) = found.accepted.first?.answer.answer,
+            record.isCopy
+        else { return found }
+        try await run(for: file, record)
+        return await ask()
+    }
+
     /// Returns when the owners here know the deletions that the other regions have, or when these are slow.
-    func run(for file: FileID, _ record: StoredFile) async throws {
+    private func run(for file: FileID, _ record: StoredFile) async throws {
         let isDue: Bool = begun[file].map { .now >= $0 + Self.interval } ?? true
         if isDue, running.count < Self.filesMax, running.insert(file).inserted {
             if begun.count >= Self.filesMax { begun = begun.filter { running.contains($0.key) } }

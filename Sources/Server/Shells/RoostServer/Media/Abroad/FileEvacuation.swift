@@ -74,8 +74,8 @@ struct FileEvacuation: Sendable {
         let file = FileID(ofParts: theirs.digests)
         var wanted: StoredFile = theirs
         if let known = await media.record(ofAny: file) { wanted.merge(known) }
-        guard let revived = await media.revived(wanted, of: file) else { return wanted }
-        guard revived.isKept(at: ExpiryClock.now) else { return nil }
+        guard let prolonged = await media.prolonged(wanted, of: file) else { return wanted }
+        guard prolonged.isKept(at: ExpiryClock.now) else { return nil }
         let owners: CallResult<MediaReply> = await media.ask(
             .find(file), body: ByteBuffer(), goal: .answers(grace: .seconds(2)), without: [],
             timeout: MediaKeeper.timeout)
@@ -85,7 +85,7 @@ struct FileEvacuation: Sendable {
             merged.merge(theirs)
             return merged == stored
         }
-        return isKept ? nil : revived
+        return isKept ? nil : prolonged
     }
 
     /// Returns false if the file is damaged. The next pass checks the result.

@@ -76,24 +76,21 @@ struct ForeignFiles: Sendable {
         case .request(_, .read(let file, let offset, _)):
             return try await local.bytes(offset..<offset + count, of: file)
         case .request(_, .find(let file)):
-            var found: MediaAnswer? = try await answer(to: .find(file), goal: .one)
-            if case .file(let record) = found, record.isCopy {
-                try await copies.run(for: file, record)
-                found = try await answer(to: .find(file), goal: .one)
-            }
-            guard case .file(let record) = found else { return [] }
+            guard case .file(let record) = try await answer(to: .find(file), goal: .one, copies) else { return [] }
             return record.encode()
         case .request(_, .describe(let file)):
             return await local.record(ofAny: file)?.encode() ?? []
         case .request(_, .delete(let file, let user, let time)):
-            return try await answer(to: .delete(file, by: user, at: time), goal: .quorum) == nil ? [] : [1]
+            return try await answer(to: .delete(file, by: user, at: time), goal: .quorum, copies) == nil ? [] : [1]
         default:
             throw Denial.badAdminRequest("other regions only find, read and delete files")
         }
     }
 
-    private func answer(to request: MediaRequest, goal: CallGoal) async throws -> MediaAnswer? {
-        let result = await local.ask(request, body: ByteBuffer(), goal: goal, without: [], timeout: .seconds(2))
+    private func answer(to request: MediaRequest, goal: CallGoal, _ copies: CopyCheck) async throws -> MediaAnswer? {
+        let result: CallResult<MediaReply> = try await copies.result(of: request) {
+            await local.ask(request, body: ByteBuffer(), goal: goal, without: [], timeout: .seconds(2))
+        }
         guard result.end == .reached || result.isGone else { throw Denial.retry("too few owners answer") }
         return result.end == .reached ? result.accepted.first?.answer.answer : nil
     }

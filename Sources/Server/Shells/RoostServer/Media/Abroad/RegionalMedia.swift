@@ -70,14 +70,8 @@ final class RegionalMedia: MediaService {
                 ?? CallResult(.timedOut)
         default: break
         }
-        var here: CallResult<MediaReply> = await askHere()
         do {
-            if case .find(let file) = request, case .file(let record) = here.accepted.first?.answer.answer,
-                record.isCopy
-            {
-                try await copies.run(for: file, record)
-                here = await askHere()
-            }
+            let here: CallResult<MediaReply> = try await copies.result(of: request, ask: askHere)
             switch request {
             case .find(let file) where here.end == .reached:
                 sources.withLock { $0[file] = nil }

@@ -16,15 +16,13 @@ struct FileRestorer: Sendable {
 
     /// Returns the part to send next: 0 if a restart has lost the earlier ones, and the number of parts at the end.
     func write(_ part: RestoredPart) async throws -> Int {
-        var record: StoredFile = part.record
-        if let registers = media.registers {
-            // The hold of a picture may have run out while the backup lay around.
-            record = await registers.prolonged(
-                record, of: part.file, lifetime: .days(media.limits.days), at: WallClock.now)
+        // The hold of a picture may have run out while the backup lay around.
+        if let record = await media.prolonged(part.record, of: part.file, early: true) {
+            return try await store(part, as: record)
         }
-        if let revived = await media.revived(record, of: part.file) { return try await store(part, as: revived) }
         // Its profile or group is out of reach, as before a region's link. The rounds ask again.
-        for owner in record.pictureHolders {
+        var record: StoredFile = part.record
+        for owner in record.avatarOwners(endingBefore: WallClock.now) {
             record.keep(asAvatarOf: owner, until: WallClock.now + .days(1), at: WallClock.now)
         }
         return try await store(part, as: record)

@@ -67,7 +67,7 @@ struct FileSources: Sendable {
         try requireMajority(of: slot(of: file), among: answered)
         guard let merged else { return nil }
         // A picture whose profile or group is out of reach may still be shown. A restore asks again.
-        guard let record = await media.revived(merged, of: file) else { return merged }
+        guard let record = await media.prolonged(merged, of: file) else { return merged }
         return record.isKept(at: ExpiryClock.now) ? record : nil
     }
 
