@@ -126,12 +126,13 @@ import Testing
         node.stop()
     }
 
-    @Test func `an older record does not bring a deleted file back`() async throws {
+    @Test func `older records do not bring a deleted file back`() async throws {
         let (node, path, recordPath) = try await startWithFile()
-        let older = try scratch.bytes(recordPath)
+        let paths = [recordPath, recordPath.replacing("/data/media/", with: "/data/media-records/")]
+        let older = try paths.map { try scratch.bytes($0) }
         #expect(await node.store.ask(.delete(file, by: alice, at: 1000)) == .done)
         node.stop()
-        try scratch.write(older, to: recordPath)
+        for (bytes, path) in zip(older, paths) { try scratch.write(bytes, to: path) }
         try scratch.write(Self.bytes, to: path)
         let restarted = try await start()
         #expect(await restarted.store.ask(.find(file)) == .refused(.gone))
@@ -174,15 +175,19 @@ import Testing
         let older = try paths.map { try scratch.bytes($0) }
         var longer = record
         longer.keep(asAvatarOf: Address(alice), until: 20000, at: 1000)
+        longer.keep(inBackupOf: try #require(UserName(String(repeating: "b", count: UserName.lengthMax))), at: 1000)
+        longer.merge(StoredFile(length: record.length, digests: record.digests, keptUntil: 9500))
         #expect(await node.store.ask(.copy(file, longer)) == .done)
-        node.stop()
+        let newer = try paths.map { try scratch.bytes($0) }
         for (bytes, path) in zip(older, paths) { try scratch.write(bytes, to: path) }
-        #expect(try await faultsAfterStart() == 0)
+        #expect(await node.store.ask(.describe(file)) == .file(longer), "a backup does not wait for the repair")
+        node.stop()
         let later = try await start(at: 10000)
-        #expect(await later.store.ask(.find(file)) == .refused(.failed))
-        later.store.adopt(file, longer)
-        #expect(await later.store.damagedParts(of: file) == [])
         #expect(await later.store.ask(.find(file)) == .file(longer))
+        #expect(try paths.map { try scratch.bytes($0) } == newer)
+        longer.endHolds(of: alice, at: 10000)
+        #expect(await later.store.ask(.copy(file, longer)) == .done)
+        #expect(await later.store.ask(.find(file)) == .file(longer), "another owner's newer record wins")
         later.stop()
     }
 
@@ -215,19 +220,24 @@ import Testing
         let row = try scratch.bytes(list)
         let free = [UInt8](repeating: 0, count: row.count)
         let rest = Array(repeatElement(free, count: 1500).joined()) + row
-        try scratch.write(row + rest, to: list)
+        try scratch.write(rest + row, to: list)
         let node = try await start()
         try scratch.write(row, to: list)
         #expect(await node.pass())
-        #expect(try scratch.bytes(list) == free + rest, "one of the file's two rows is free")
+        #expect(try scratch.bytes(list) == rest + free, "one of the file's two rows is free")
         node.stop()
     }
 
-    @Test func `the first format of the list is read`() async throws {
+    @Test(arguments: ["file-list", "file-list-with-holds"])
+    func `each format of the list is read`(name: String) async throws {
         let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
         try await start().stop()
-        try scratch.write(Array(try Data(contentsOf: tests.appending(path: "released/records/file-list"))), to: list)
-        #expect(try await faultsAfterStart() == 2, "the row between them is free")
+        try scratch.write(Array(try Data(contentsOf: tests.appending(path: "released/records/\(name)"))), to: list)
+        let node = try await start()
+        #expect(node.store.health.filesInRepair == 2, "the other rows are free or deletions")
+        #expect(await node.pass())
+        node.stop()
+        #expect(try await faultsAfterStart() == 2, "also after it is written again")
     }
 
     @Test func `a file that the node has removed is no fault`() async throws {

@@ -26,7 +26,7 @@ public struct StoredFile: Equatable, Sendable {
                 isDeleted: isDeleted)
         }
 
-        init(address: Address, since: WallTime, until: WallTime, isDeleted: Bool = false) {
+        package init(address: Address, since: WallTime, until: WallTime, isDeleted: Bool = false) {
             account = address
             self.since = since
             self.until = until

@@ -18,9 +18,7 @@ struct FileInspector {
         let (length, record): (Int?, StoredFile?)
         do throws(MediaRefusal) {
             length = try shelf.disk { () throws(StorageError) in try folder.length(of: file) }
-            let found: StoredFile? = try healedRecord(hasBytes: length != nil, isCheck: isCheck)
-            // An older record must not let the file expire.
-            record = shelf.misses(file, with: found) ? nil : found
+            record = try healedRecord(hasBytes: length != nil, isCheck: isCheck)
         } catch {
             shelf.doubtIndex()
             throw error
@@ -29,7 +27,7 @@ struct FileInspector {
         let fault: FileFaults.Fault? = fault(of: record, length: length, old: old)
         setFault(fault)
         if record != nil || fault == nil {
-            shelf.attempt { () throws(StorageError) in try shelf.list?.note(record, of: file, at: shelf.now) }
+            shelf.attempt { () throws(StorageError) in try shelf.list?.note(record, of: file) }
         }
         let entry: IndexedFile? = record.map {
             IndexedFile(
@@ -81,7 +79,7 @@ struct FileInspector {
     /// Deletes all that the node has of the file.
     func delete() throws(MediaRefusal) {
         // The list and the copy first, or a crash would make this look like a loss.
-        shelf.attempt { () throws(StorageError) in try shelf.list?.remove(file) }
+        shelf.attempt { () throws(StorageError) in try shelf.list?.note(nil, of: file) }
         try shelf.disk { () throws(StorageError) in
             try shelf.copies?.delete(file)
             try folder.delete(folder.path(of: file))
@@ -108,17 +106,17 @@ struct FileInspector {
         try inspect(hasWritten: true)
     }
 
-    /// Both copies of the record, merged. Writes the one that differs: a merge never undoes a change.
+    /// Both copies of the record and the list, merged. Writes a copy that differs: a merge never undoes a change.
     private func healedRecord(hasBytes: Bool, isCheck: Bool) throws(MediaRefusal) -> StoredFile? {
-        let first: StoredFile? = try shelf.record(of: file, isCheck: isCheck)
+        let first: StoredFile? = try shelf.firstRecord(of: file, isCheck: isCheck)
         guard let copies = shelf.copies else { return first }
-        let isCopyCurrent: Bool = shelf.areCopiesCurrent.load(ordering: .relaxed) || shelf.misses(file, with: nil)
+        let isCopyCurrent: Bool = shelf.areCopiesCurrent.load(ordering: .relaxed) || shelf.isListed(file)
         if !isCopyCurrent, !hasBytes, !folder.hasRecord(of: file) {
             shelf.attempt { () throws(StorageError) in try copies.delete(file) }
             return nil
         }
         let second: StoredFile? = try shelf.disk { () throws(StorageError) in try copies.record(of: file) }
-        guard var record = first ?? second else { return nil }
+        guard var record = shelf.completed(first ?? second, of: file) else { return nil }
         if let second { record.merge(second) }
         if record != first {
             shelf.warn("restoring a damaged, missing or older record of a file", file)
@@ -132,7 +130,7 @@ struct FileInspector {
         var fault: FileFaults.Fault? = shelf.fault(of: file)
         if fault == nil, old == nil, shelf.copies?.isMarkedLost(file) == true { fault = FileFaults.Fault(isLost: true) }
         guard let record else {
-            let wasNeeded: Bool = shelf.misses(file, with: nil) || old?.storedBytes ?? 0 > 0
+            let wasNeeded: Bool = shelf.isListed(file) || old?.storedBytes ?? 0 > 0
             guard wasNeeded || length != nil || folder.hasRecord(of: file) else { return fault }
             return FileFaults.Fault(isLost: fault?.isLost == true)
         }

@@ -3,40 +3,79 @@ import RoostFiles
 import RoostMedia
 import Synchronization
 
-/// The files that a node should have, noted outside the folders of both records. So a file that vanishes together with
-/// its records shows. Safe on any thread that may wait for the disk.
+/// The files that a node should have and their holds, noted outside the folders of both records. So a file that
+/// vanishes with its records shows, and older records get their holds back. Safe on any thread that may wait for the
+/// disk.
 ///
-/// Each file has a row, `id 32 | kept until 8 | last change of a hold 8 | CRC-32C 4`, in little-endian order. A row
-/// with a wrong checksum is free. Rows are written in place, so a full disk takes a deletion. They are not synced: the
-/// records bring back what a power failure takes, and the row of an expired file asks for nothing.
+/// Each hold has a row, see ``ListedHold``. A row with a wrong checksum is free. Rows are written in place, so a full
+/// disk takes a deletion. They are not synced: the records bring back what a power failure takes, and an older row
+/// loses in a merge.
 final class FileList: Sendable {
-    private struct Row: Equatable {
+    private struct Row {
         let place: Int
-        let keptUntil: WallTime
-        let changedAt: WallTime
+        let hold: ListedHold
     }
 
     private struct State {
         /// For each of the 256 folders.
-        var rows: [[FileID: Row]] = Array(repeating: [:], count: 256)
+        var rows: [[FileID: [Row]]] = Array(repeating: [:], count: 256)
         /// The file of each row, in the order of the disk.
         var places: [FileID?] = []
         var freePlaces: [Int] = []
         /// Whether the disk may lack a change.
         var isBehind: Bool = false
 
-        subscript(file: FileID) -> Row? {
-            get { rows[Int(file.bytes[0])][file] }
-            set { rows[Int(file.bytes[0])][file] = newValue }
+        init(_ bytes: [UInt8], rowBytes: Int) {
+            for place in 0..<bytes.count / rowBytes {
+                let found: (FileID, ListedHold)? = ListedHold.decode(
+                    Array(bytes[(place * rowBytes)...].prefix(rowBytes)))
+                places.append(found?.0)
+                if let (file, hold) = found {
+                    self[file].append(Row(place: place, hold: hold))
+                } else {
+                    freePlaces.append(place)
+                }
+            }
+            isBehind = rowBytes != FileList.rowBytes
         }
 
-        mutating func free(_ row: Row) {
-            places[row.place] = nil
-            freePlaces.append(row.place)
+        var isEmpty: Bool { freePlaces.count == places.count }
+
+        subscript(file: FileID) -> [Row] {
+            get { rows[Int(file.bytes[0])][file] ?? [] }
+            set { rows[Int(file.bytes[0])][file] = newValue.isEmpty ? nil : newValue }
+        }
+
+        /// Returns the places that have changed.
+        mutating func set(_ holds: [ListedHold], of file: FileID) -> Set<Int> {
+            var (missing, staying, changed): ([ListedHold], [Row], Set<Int>) = (holds, [], [])
+            for row in self[file] {
+                if let index = missing.firstIndex(of: row.hold) {
+                    missing.remove(at: index)
+                    staying.append(row)
+                } else {
+                    places[row.place] = nil
+                    freePlaces.append(row.place)
+                    changed.insert(row.place)
+                }
+            }
+            for hold in missing {
+                let place: Int = freePlaces.popLast() ?? places.count
+                if place == places.count { places.append(file) } else { places[place] = file }
+                staying.append(Row(place: place, hold: hold))
+                changed.insert(place)
+            }
+            self[file] = staying
+            return changed
+        }
+
+        func bytes(at place: Int) -> [UInt8] {
+            places[place].flatMap { file in self[file].first { $0.place == place }?.hold.row(of: file) }
+                ?? FileList.freeRow
         }
     }
 
-    private static let rowBytes: Int = 52
+    private static let rowBytes: Int = ListedHold.rowBytes
     private static let freeRow: [UInt8] = Array(repeating: 0, count: rowBytes)
     /// Uploads wait while a portion is healed. It fills whole pages, so an unreadable one can be overwritten.
     private static let rowsInPortion: Int = 1024
@@ -54,15 +93,10 @@ final class FileList: Sendable {
         let path: String = Self.path(in: directory)
         let bytes: [UInt8] =
             try unlessLost { () throws(StorageError) in try files.withFile(path, .read, files.contents(of:)) } ?? []
-        var found = State(places: Array(repeating: nil, count: bytes.count / Self.rowBytes))
-        for place in found.places.indices {
-            guard let (file, row) = Self.decode(bytes, at: place) else {
-                found.freePlaces.append(place)
-                continue
-            }
-            found.places[place] = file
-            // A power failure can leave two rows of one file.
-            if let other = exchange(&found[file], with: row) { found.free(other) }
+        var found = State(bytes, rowBytes: Self.rowBytes)
+        if found.isEmpty {
+            let short = State(bytes, rowBytes: ListedHold.shortRowBytes)
+            if !short.isEmpty { found = short }
         }
         (self.path, self.files) = (path, files)
         state = Mutex(found)
@@ -71,30 +105,22 @@ final class FileList: Sendable {
     /// The files that belong into one of the 256 folders.
     func listing(_ index: Int) -> [FileID] { state.withLock { Array($0.rows[index].keys) } }
 
-    /// Whether the node should still have a file, although its record is missing, or is an older one that has run out.
-    func misses(_ file: FileID, with record: StoredFile?, at now: WallTime) -> Bool {
-        record?.isKept(at: now) != true && isAhead(of: record, of: file, at: now)
+    /// Whether the node should still have a file.
+    func keeps(_ file: FileID, at now: WallTime) -> Bool {
+        state.withLock { $0[file] }.contains { $0.hold.keeps(at: now) }
     }
 
-    /// Takes over a record that is on the disk, unless it is older than the row. Call it on the file's writer.
-    func note(_ record: StoredFile?, of file: FileID, at now: WallTime) throws(StorageError) {
-        guard !isAhead(of: record, of: file, at: now) else { return }
-        guard let record, record.isKept(at: now) else { return try remove(file) }
-        try state.withLock { state throws(StorageError) in
-            let place: Int = state[file]?.place ?? state.freePlaces.popLast() ?? state.places.count
-            let row = Row(place: place, keptUntil: record.keptUntil, changedAt: record.changedAt)
-            guard exchange(&state[file], with: row) != row else { return }
-            if place == state.places.count { state.places.append(nil) }
-            if state.places[place] == nil { state.places[place] = file }
-            try write(Self.encode(file, row), at: place, &state)
-        }
+    /// A record from the disk, with the holds and deletions that it lacks if it is an older copy.
+    func completed(_ record: StoredFile, of file: FileID) -> StoredFile {
+        state.withLock { $0[file] }.reduce(into: record) { $1.hold.merge(into: &$0) }
     }
 
-    func remove(_ file: FileID) throws(StorageError) {
+    /// Takes over a completed record, or forgets the file. Call it on the file's writer.
+    func note(_ record: StoredFile?, of file: FileID) throws(StorageError) {
         try state.withLock { state throws(StorageError) in
-            guard let row = state[file].take() else { return }
-            state.free(row)
-            try write(Self.freeRow, at: row.place, &state)
+            for place in state.set(record.map(ListedHold.all) ?? [], of: file).sorted() {
+                try write(state.bytes(at: place), at: place, &state)
+            }
         }
     }
 
@@ -118,16 +144,8 @@ final class FileList: Sendable {
             }
         }
         state.isBehind = wasBehind
-        let bytes: [UInt8] = state.places[portion].flatMap { file -> [UInt8] in
-            guard let file, let row = state[file] else { return Self.freeRow }
-            return Self.encode(file, row)
-        }
+        let bytes: [UInt8] = portion.flatMap(state.bytes)
         if stored != bytes { try write(bytes, at: portion.lowerBound, &state) }
-    }
-
-    private func isAhead(of record: StoredFile?, of file: FileID, at now: WallTime) -> Bool {
-        guard let row = state.withLock({ $0[file] }), row.keptUntil > now else { return false }
-        return record.map { $0.changedAt < row.changedAt } ?? true
     }
 
     private func write(_ bytes: [UInt8], at place: Int, _ state: inout State) throws(StorageError) {
@@ -137,33 +155,4 @@ final class FileList: Sendable {
         }
         state.isBehind = wasBehind || !exists
     }
-
-    private static func encode(_ file: FileID, _ row: Row) -> [UInt8] {
-        var writer = ByteWriter(capacity: rowBytes)
-        writer.writeRaw(file.bytes)
-        writer.writeFixed(row.keptUntil.milliseconds)
-        writer.writeFixed(row.changedAt.milliseconds)
-        let checksum: UInt32 = CRC32C.checksum(writer.bytes)
-        writer.writeFixed(checksum)
-        return writer.bytes
-    }
-
-    private static func decode(_ list: [UInt8], at place: Int) -> (FileID, Row)? {
-        let bytes: [UInt8] = Array(list[place * rowBytes..<(place + 1) * rowBytes])
-        do throws(ByteReaderError) {
-            var reader = ByteReader(bytes)
-            guard let file = FileID(try reader.readRaw(SHA256.digestBytes)) else { return nil }
-            let row = Row(
-                place: place, keptUntil: WallTime(clamping: try reader.readUInt64()),
-                changedAt: WallTime(clamping: try reader.readUInt64()))
-            return encode(file, row) == bytes ? (file, row) : nil
-        } catch {
-            return nil
-        }
-    }
-}
-
-extension StoredFile {
-    /// A deletion or a merge does not lower it, so it tells an older copy of a record.
-    fileprivate var changedAt: WallTime { holds.map(\.since).max() ?? 0 }
 }

@@ -21,8 +21,7 @@ struct MediaReader {
         let isSuspect: Bool =
             switch (request, answer) {
             case (.find, .refused(.failed)): true
-            case (.describe(let file), .refused(.gone)): shelf.misses(file, with: nil)
-            case (.describe(let file), .file(let record)): shelf.misses(file, with: record)
+            case (.describe(let file), .refused(.gone)): shelf.isListed(file)
             default: false
             }
         guard isSuspect, let file = request.file, shelf.fault(of: file) == nil else { return nil }
@@ -52,7 +51,9 @@ struct MediaReader {
         case .describe(let file):
             if let record = try shelf.record(of: file) { return (.file(record), ByteBuffer()) }
             let copy: StoredFile? = try shelf.disk { () throws(StorageError) in try shelf.copies?.record(of: file) }
-            guard let copy, shelf.areCopiesCurrent.load(ordering: .relaxed) else { throw .gone }
+            guard let copy = shelf.completed(copy, of: file), shelf.areCopiesCurrent.load(ordering: .relaxed) else {
+                throw .gone
+            }
             return (.file(copy), ByteBuffer())
         case .begin, .claim, .append, .sync, .abandon, .delete, .copy, .restore, .adopt:
             preconditionFailure("\(request) is for a thread that writes")
@@ -63,10 +64,10 @@ struct MediaReader {
     private func find(_ file: FileID) throws(MediaRefusal) -> StoredFile {
         if let fault = shelf.fault(of: file) { throw fault.isLost ? .gone : .failed }
         if let record = try shelf.record(of: file) {
-            guard record.isKept(at: shelf.now) else { throw shelf.misses(file, with: record) ? .failed : .gone }
+            guard record.isKept(at: shelf.now) else { throw .gone }
             let length: Int? = try shelf.disk { () throws(StorageError) in try shelf.folder.length(of: file) }
             if length.map({ $0 == record.length }) ?? shelf.filesMove { return record }
-        } else if shelf.copies?.has(file) != true, !shelf.folder.hasRecord(of: file), !shelf.misses(file, with: nil) {
+        } else if shelf.copies?.has(file) != true, !shelf.folder.hasRecord(of: file), !shelf.isListed(file) {
             throw .gone
         }
         throw .failed

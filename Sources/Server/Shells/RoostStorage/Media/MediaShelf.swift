@@ -148,8 +148,12 @@ final class MediaShelf: Sendable {
         return Set(copied).union(list?.listing(index) ?? [])
     }
 
-    /// Whether only the list still asks for a file of which the disk has this record.
-    func misses(_ file: FileID, with record: StoredFile?) -> Bool { list?.misses(file, with: record, at: now) == true }
+    /// Whether the list says that the node should have a file.
+    func isListed(_ file: FileID) -> Bool { list?.keeps(file, at: now) == true }
+
+    func completed(_ record: StoredFile?, of file: FileID) -> StoredFile? {
+        record.map { list?.completed($0, of: file) ?? $0 }
+    }
 
     func healList(isCheck: Bool) { attempt { () throws(StorageError) in try list?.heal(isCheck: isCheck) } }
 
@@ -222,8 +226,11 @@ final class MediaShelf: Sendable {
         guard hasRoom else { throw .diskFull }
     }
 
+    /// A file's record. An older copy on the disk misleads nobody, even before its repair.
+    func record(of file: FileID) throws(MediaRefusal) -> StoredFile? { completed(try firstRecord(of: file), of: file) }
+
     /// The first copy of a file's record. A damaged one counts as missing. A check reads past the system's cache.
-    func record(of file: FileID, isCheck: Bool = false) throws(MediaRefusal) -> StoredFile? {
+    func firstRecord(of file: FileID, isCheck: Bool = false) throws(MediaRefusal) -> StoredFile? {
         if !isCheck { options.onRecordRead() }
         return try disk { () throws(StorageError) in
             do throws(StorageError) {

@@ -1,0 +1,74 @@
+import RoostCore
+import RoostFiles
+import RoostMedia
+
+/// The content of a row of the ``FileList``. Numbers are in little-endian order.
+///
+/// ```
+/// id 32 | until 8 | since 8 | 0 no holder, 1 hold, 2 deletion | holder's length 1 | holder, then zeros 82 | CRC-32C 4
+/// ```
+enum ListedHold: Equatable {
+    case named(StoredFile.Hold)
+    /// Without a `since`, it stands for the accounts that a full record lacks. With one, it is a short row's.
+    case unnamed(since: WallTime, until: WallTime)
+
+    static let rowBytes: Int = 136
+    /// In the first format, a file had one row, whose checksum followed the times. It only shows a vanished file.
+    static let shortRowBytes: Int = 52
+
+    static func all(of record: StoredFile) -> [ListedHold] {
+        record.holds.map(named) + (record.othersUntil > 0 ? [.unnamed(since: 0, until: record.othersUntil)] : [])
+    }
+
+    func keeps(at now: WallTime) -> Bool {
+        switch self {
+        case .named(let hold): !hold.isDeleted && hold.until > now
+        case .unnamed(_, let until): until > now
+        }
+    }
+
+    func merge(into record: inout StoredFile) {
+        switch self {
+        case .named(let hold):
+            record.merge(hold)
+        case .unnamed(let since, let until):
+            if since == 0 { record.merge(StoredFile(length: record.length, digests: record.digests, keptUntil: until)) }
+        }
+    }
+
+    func row(of file: FileID, bytes count: Int = rowBytes) -> [UInt8] {
+        var writer = ByteWriter(capacity: count)
+        writer.writeRaw(file.bytes)
+        switch self {
+        case .named(let hold):
+            for time in [hold.until, hold.since] { writer.writeFixed(time.milliseconds) }
+            writer.write(UInt8(hold.isDeleted ? 2 : 1))
+            writer.writeText(hold.account.text)
+        case .unnamed(let since, let until):
+            for time in [until, since] { writer.writeFixed(time.milliseconds) }
+        }
+        let zeros: [UInt8] = Array(repeating: 0, count: count - 4 - writer.bytes.count)
+        writer.writeRaw(zeros)
+        let checksum: UInt32 = CRC32C.checksum(writer.bytes)
+        writer.writeFixed(checksum)
+        return writer.bytes
+    }
+
+    /// `nil` for a free or damaged row.
+    static func decode(_ row: [UInt8]) -> (FileID, ListedHold)? {
+        do throws(ByteReaderError) {
+            var reader = ByteReader(row)
+            guard let file = FileID(try reader.readRaw(SHA256.digestBytes)) else { return nil }
+            let until = WallTime(clamping: try reader.readUInt64())
+            let since = WallTime(clamping: try reader.readUInt64())
+            let kind: UInt8 = row.count == shortRowBytes ? 0 : try reader.readByte()
+            let hold: ListedHold =
+                kind == 0
+                ? .unnamed(since: since, until: until)
+                : .named(.init(address: try reader.readAddress(), since: since, until: until, isDeleted: kind == 2))
+            return hold.row(of: file, bytes: row.count) == row ? (file, hold) : nil
+        } catch {
+            return nil
+        }
+    }
+}
