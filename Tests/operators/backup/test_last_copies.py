@@ -26,14 +26,11 @@ def back_up(site, *options):
     site.ask("backup", *site.target, "--pace", 100, *options)
 
 
-@pytest.mark.parametrize("has_notes", [True, False], ids=["today", "0.7"])
-def test_a_restore_without_media_names_the_backup_with_files_and_is_no_loss(site, has_notes):
+def test_a_restore_without_media_keeps_the_backup_with_files(site):
     back_up(site, "--without-media")
-    for spare in [] if has_notes else site.backups.glob("*.spare"):
-        spare.unlink()
     assert "--number 1" in str(site.restore()["warnings"])
     site.wait_until_ready()
-    assert causes(site) == []
+    expect_hold_until_accepted(site, "uncheckedBackup")
 
 
 def test_a_restore_advises_a_backup_with_media_and_keeps_a_loss_without_its_note(site):

@@ -72,8 +72,7 @@ struct RestoreCommand: AsyncParsableCommand {
             let replay: ChangeReplay? = try await replaying.changes(
                 after: index, in: archive, saved, on: opened.display, isPartial: partial)
             let leftBehind: String? = await RestoreDoubt.leftBehind(by: index, in: archive)
-            let leftOut: String? = await RestoreDoubt.filesLeftOut(by: index, in: archive)
-            if let warning = leftBehind ?? leftOut { opened.display.warn(warning) }
+            if let leftBehind { opened.display.warn(leftBehind) }
             var former: FormerCluster?
             do {
                 former = try await FormerCluster(in: archive, saved)

@@ -34,41 +34,30 @@ struct RestoreDoubt {
         }
     }
 
-    /// The warning if the chosen backup has no files, and another one may have some. That is no loss.
-    static func filesLeftOut(by index: BackupIndex, in archive: BackupArchive) async -> String? {
-        guard index.isWithoutMedia else { return nil }
-        let end: String = "Later backups into this target replace it: copy the target first if you need its files."
-        for number in archive.numbers where index.notes != nil || number < index.number {
+    /// The warning if another backup may have data that the chosen one lacks, although its notes name none.
+    static func leftBehind(by index: BackupIndex, in archive: BackupArchive) async -> String? {
+        guard index.isWithoutMedia || index.notes == nil else { return nil }
+        let previous: Int? = archive.numbers.first { $0 < index.number }
+        for number in archive.numbers where index.isWithoutMedia || number == previous {
+            let other: BackupIndex
             do {
-                let other: BackupIndex = try await archive.index(number)
-                if other.counts.files > 0 { return "Backup \(index.number) has no files. \(hint(at: other)) \(end)" }
+                other = try await archive.index(number)
             } catch {
-                guard index.notes != nil, (error as? UnusableFile)?.isLost != true else { continue }
-                return "Backup \(index.number) has no files, and backup \(number) may have some: \(error) \(end)"
+                guard index.notes?.isWithoutMedia == true, (error as? UnusableFile)?.isLost != true else { continue }
+                return "Backup \(index.number) has no files, and backup \(number) may have some: \(error)"
+            }
+            let offer: String = "Backup \(number) has \(BackupReport(other).contents): see --number \(number)."
+            if index.isWithoutMedia, other.counts.files > 0, index.notes != nil || number < index.number {
+                return "Backup \(index.number) has no files. \(offer)"
+            }
+            // Release 0.7 writes no notes. After a backup that has some, they are probably lost.
+            guard index.notes == nil, number == previous, let notes = other.notes else { continue }
+            let (old, new): (BackupCounts, BackupCounts) = (other.counts, index.counts)
+            if notes.lacksData || old.users > new.users || old.groups > new.groups || old.files > new.files {
+                return "Backup \(index.number) may have been made during a loss. \(offer)"
             }
         }
         return nil
-    }
-
-    /// The warning if the backup before may have data that the chosen one lacks, and no notes say why.
-    static func leftBehind(by index: BackupIndex, in archive: BackupArchive) async -> String? {
-        guard index.notes == nil, let previous = archive.numbers.first(where: { $0 < index.number }) else { return nil }
-        let other: BackupIndex
-        do {
-            other = try await archive.index(previous)
-        } catch {
-            return nil
-        }
-        // Release 0.7 writes no notes. After a backup that has some, they are probably lost.
-        let (old, new): (BackupCounts, BackupCounts) = (other.counts, index.counts)
-        guard let notes = other.notes,
-            notes.lacksData || old.users > new.users || old.groups > new.groups || old.files > new.files
-        else { return nil }
-        return "Backup \(index.number) may have been made during a loss. \(hint(at: other))"
-    }
-
-    private static func hint(at other: BackupIndex) -> String {
-        "Backup \(other.number) has \(BackupReport(other).contents): see --number \(other.number)."
     }
 
     /// Warns. It refuses a backup without users beside earlier ones, unless the operator has chosen the number.
