@@ -64,6 +64,11 @@ import Testing
         for folder in ["data/media", "data/media-records"] { try scratch.remove(folder) }
     }
 
+    private func removeBothRecords(_ path: String) throws {
+        try FileManager.default.removeItem(atPath: path)
+        try FileManager.default.removeItem(atPath: path.replacing("/data/media/", with: "/data/media-records/"))
+    }
+
     private func faultsAfterStart(at now: WallTime = 1000) async throws -> Int {
         let node = try await start(at: now)
         node.stop()
@@ -189,6 +194,18 @@ import Testing
         #expect(await later.store.ask(.copy(file, longer)) == .done)
         #expect(await later.store.ask(.find(file)) == .file(longer), "another owner's newer record wins")
         later.stop()
+    }
+
+    @Test(arguments: [true, false])
+    func `another owner's older record deletes no bytes that only the list keeps`(isOffer: Bool) async throws {
+        let (node, path, recordPath) = try await startWithFile()
+        try removeBothRecords(recordPath)
+        let older = StoredFile(
+            length: record.length, digests: record.digests, holds: [.init(account: alice, since: 0, until: 500)])
+        if isOffer { _ = await node.store.ask(.copy(file, older)) } else { node.store.adopt(file, older) }
+        #expect(await node.store.listing(of: file)?.record == record)
+        #expect(try scratch.bytes(path) == Self.bytes)
+        node.stop()
     }
 
     @Test func `a crash between a deletion and its row is no fault`() async throws {

@@ -116,7 +116,8 @@ struct FileInspector {
             return nil
         }
         let second: StoredFile? = try shelf.disk { () throws(StorageError) in try copies.record(of: file) }
-        guard var record = shelf.completed(first ?? second, of: file) else { return nil }
+        guard let found = first ?? second else { return nil }
+        var record: StoredFile = shelf.completed(found, of: file)
         if let second { record.merge(second) }
         if record != first {
             shelf.warn("restoring a damaged, missing or older record of a file", file)

@@ -51,10 +51,8 @@ struct MediaReader {
         case .describe(let file):
             if let record = try shelf.record(of: file) { return (.file(record), ByteBuffer()) }
             let copy: StoredFile? = try shelf.disk { () throws(StorageError) in try shelf.copies?.record(of: file) }
-            guard let copy = shelf.completed(copy, of: file), shelf.areCopiesCurrent.load(ordering: .relaxed) else {
-                throw .gone
-            }
-            return (.file(copy), ByteBuffer())
+            guard let copy, shelf.areCopiesCurrent.load(ordering: .relaxed) else { throw .gone }
+            return (.file(shelf.completed(copy, of: file)), ByteBuffer())
         case .begin, .claim, .append, .sync, .abandon, .delete, .copy, .restore, .adopt:
             preconditionFailure("\(request) is for a thread that writes")
         }

@@ -151,8 +151,8 @@ final class MediaShelf: Sendable {
     /// Whether the list says that the node should have a file.
     func isListed(_ file: FileID) -> Bool { list?.keeps(file, at: now) == true }
 
-    func completed(_ record: StoredFile?, of file: FileID) -> StoredFile? {
-        record.map { list?.completed($0, of: file) ?? $0 }
+    func completed(_ record: StoredFile, of file: FileID) -> StoredFile {
+        list?.completed(record, of: file) ?? record
     }
 
     func healList(isCheck: Bool) { attempt { () throws(StorageError) in try list?.heal(isCheck: isCheck) } }
@@ -227,7 +227,9 @@ final class MediaShelf: Sendable {
     }
 
     /// A file's record. An older copy on the disk misleads nobody, even before its repair.
-    func record(of file: FileID) throws(MediaRefusal) -> StoredFile? { completed(try firstRecord(of: file), of: file) }
+    func record(of file: FileID) throws(MediaRefusal) -> StoredFile? {
+        try firstRecord(of: file).map { completed($0, of: file) }
+    }
 
     /// The first copy of a file's record. A damaged one counts as missing. A check reads past the system's cache.
     func firstRecord(of file: FileID, isCheck: Bool = false) throws(MediaRefusal) -> StoredFile? {

@@ -253,7 +253,9 @@ final class MediaWriter {
             throw .wrongHash
         }
         let old: StoredFile? = try shelf.record(of: file)
-        var record: StoredFile = old ?? StoredFile(length: terms.length, digests: hasher.partDigests(), holds: [])
+        // The upload must also be newer than a deletion that only the list has.
+        var record: StoredFile =
+            old ?? shelf.completed(StoredFile(length: terms.length, digests: hasher.partDigests(), holds: []), of: file)
         record.keep(
             by: terms.account, until: terms.keptUntil,
             at: max(shelf.now, terms.begunAt))
@@ -291,7 +293,7 @@ final class MediaWriter {
     private func learn(_ other: StoredFile, of file: FileID) throws(MediaRefusal) -> MediaAnswer {
         guard other.isRecord(of: file) else { throw .wrongHash }
         let known = try inspector(file).inspect()?.record
-        var record = known ?? other
+        var record = known ?? shelf.completed(other, of: file)
         record.merge(other)
         let hasBytes = files.exists(folder.path(of: file))
         let isKept = record.isKept(at: shelf.now)
@@ -317,7 +319,7 @@ final class MediaWriter {
     /// This owner's record of a file, merged with another owner's.
     private func merged(_ other: StoredFile, of file: FileID) throws(MediaRefusal) -> StoredFile {
         guard other.isRecord(of: file) else { throw .wrongHash }
-        guard var record = try shelf.record(of: file) else { return other }
+        guard var record = try shelf.record(of: file) else { return shelf.completed(other, of: file) }
         record.merge(other)
         return record
     }
