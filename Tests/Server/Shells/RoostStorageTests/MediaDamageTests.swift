@@ -208,6 +208,17 @@ import Testing
         node.stop()
     }
 
+    @Test func `a reader does not wait for the disk of the list`() async throws {
+        let node = try await startWithFile().node
+        files.holdReads(of: list)
+        async let isRead = node.pass()
+        while files.heldReads == 0 { try await Task.sleep(for: .milliseconds(1)) }
+        #expect(await node.store.ask(.find(file)) == .file(record))
+        files.holdReads(of: nil)
+        #expect(await isRead)
+        node.stop()
+    }
+
     @Test func `a crash between a deletion and its row is no fault`() async throws {
         let node = try await startWithFile().node
         let older = try scratch.bytes(list)

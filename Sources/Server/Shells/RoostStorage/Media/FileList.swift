@@ -22,8 +22,6 @@ final class FileList: Sendable {
         /// The file of each row, in the order of the disk.
         var places: [FileID?] = []
         var freePlaces: [Int] = []
-        /// Whether the disk may lack a change.
-        var isBehind: Bool = false
 
         init(_ bytes: [UInt8], rowBytes: Int) {
             for place in 0..<bytes.count / rowBytes {
@@ -36,7 +34,6 @@ final class FileList: Sendable {
                     freePlaces.append(place)
                 }
             }
-            isBehind = rowBytes != FileList.rowBytes
         }
 
         var isEmpty: Bool { freePlaces.count == places.count }
@@ -82,7 +79,9 @@ final class FileList: Sendable {
 
     private let path: String
     private let files: any FileSystem
-    /// The lock covers the file too.
+    /// Whether the disk may lack a change. The lock covers the file, and is taken first.
+    private let isBehind: Mutex<Bool>
+    /// Downloads take this lock, so nobody waits for the disk in it.
     private let state: Mutex<State>
 
     /// The name does not begin with `media`, so that a pattern for both folders spares it.
@@ -93,13 +92,11 @@ final class FileList: Sendable {
         let path: String = Self.path(in: directory)
         let bytes: [UInt8] =
             try unlessLost { () throws(StorageError) in try files.withFile(path, .read, files.contents(of:)) } ?? []
-        var found = State(bytes, rowBytes: Self.rowBytes)
-        if found.isEmpty {
-            let short = State(bytes, rowBytes: ListedHold.shortRowBytes)
-            if !short.isEmpty { found = short }
-        }
+        let found = State(bytes, rowBytes: Self.rowBytes)
+        let short = State(found.isEmpty ? bytes : [], rowBytes: ListedHold.shortRowBytes)
         (self.path, self.files) = (path, files)
-        state = Mutex(found)
+        isBehind = Mutex(!short.isEmpty)
+        state = Mutex(short.isEmpty ? found : short)
     }
 
     /// The files that belong into one of the 256 folders.
@@ -117,42 +114,44 @@ final class FileList: Sendable {
 
     /// Takes over a completed record, or forgets the file. Call it on the file's writer.
     func note(_ record: StoredFile?, of file: FileID) throws(StorageError) {
-        try state.withLock { state throws(StorageError) in
-            for place in state.set(record.map(ListedHold.all) ?? [], of: file).sorted() {
-                try write(state.bytes(at: place), at: place, &state)
+        try isBehind.withLock { isBehind throws(StorageError) in
+            let changed: Set<Int> = state.withLock { $0.set(record.map(ListedHold.all) ?? [], of: file) }
+            for place in changed.sorted() {
+                try write(state.withLock { $0.bytes(at: place) }, at: place, &isBehind)
             }
         }
     }
 
     /// Writes the list again if it is missing, or a write has failed. A check also finds a damaged or older one.
     func heal(isCheck: Bool) throws(StorageError) {
-        let (count, isBehind): (Int, Bool) = state.withLock { ($0.places.count, exchange(&$0.isBehind, with: false)) }
-        guard isCheck || isBehind || !files.exists(path) else { return }
+        let wasBehind: Bool = isBehind.withLock { exchange(&$0, with: false) }
+        let count: Int = state.withLock { $0.places.count }
+        guard isCheck || wasBehind || !files.exists(path) else { return }
         for first in stride(from: 0, to: count, by: Self.rowsInPortion) {
-            try state.withLock { state throws(StorageError) in
-                try heal((first..<count).prefix(Self.rowsInPortion), fromDisk: isCheck && first == 0, &state)
+            try isBehind.withLock { isBehind throws(StorageError) in
+                try heal((first..<count).prefix(Self.rowsInPortion), fromDisk: isCheck && first == 0, &isBehind)
             }
         }
     }
 
-    private func heal(_ portion: Range<Int>, fromDisk: Bool, _ state: inout State) throws(StorageError) {
-        let wasBehind: Bool = exchange(&state.isBehind, with: true)
+    private func heal(_ portion: Range<Int>, fromDisk: Bool, _ isBehind: inout Bool) throws(StorageError) {
+        let wasBehind: Bool = exchange(&isBehind, with: true)
         let stored: [UInt8]? = try unlessLost { () throws(StorageError) in
             try files.withFile(path, .read) { open throws(StorageError) in
                 if fromDisk { open.dropFromCache() }
                 return try files.read(open, in: portion.lowerBound * Self.rowBytes..<portion.upperBound * Self.rowBytes)
             }
         }
-        state.isBehind = wasBehind
-        let bytes: [UInt8] = portion.flatMap(state.bytes)
-        if stored != bytes { try write(bytes, at: portion.lowerBound, &state) }
+        isBehind = wasBehind
+        let bytes: [UInt8] = portion.flatMap { place in state.withLock { $0.bytes(at: place) } }
+        if stored != bytes { try write(bytes, at: portion.lowerBound, &isBehind) }
     }
 
-    private func write(_ bytes: [UInt8], at place: Int, _ state: inout State) throws(StorageError) {
-        let (wasBehind, exists): (Bool, Bool) = (exchange(&state.isBehind, with: true), files.exists(path))
+    private func write(_ bytes: [UInt8], at place: Int, _ isBehind: inout Bool) throws(StorageError) {
+        let (wasBehind, exists): (Bool, Bool) = (exchange(&isBehind, with: true), files.exists(path))
         try files.withFile(path, exists ? .update : .create) { open throws(StorageError) in
             try files.write(open, at: place * Self.rowBytes, bytes)
         }
-        state.isBehind = wasBehind || !exists
+        isBehind = wasBehind || !exists
     }
 }
