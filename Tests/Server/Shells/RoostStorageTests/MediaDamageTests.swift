@@ -263,9 +263,9 @@ import Testing
         try scratch.write(Array(try Data(contentsOf: tests.appending(path: "released/records/\(name)"))), to: list)
         let node = try await start()
         #expect(node.store.health.filesInRepair == 2, "the other rows are free or deletions")
-        #expect(await node.pass())
+        for part in 0..<2 { _ = await put(part, into: node) }
         node.stop()
-        #expect(try await faultsAfterStart() == 2, "also after it is written again")
+        #expect(try await faultsAfterStart() == 2, "also after a new row")
     }
 
     @Test func `a file that the node has removed is no fault`() async throws {
