@@ -219,6 +219,19 @@ import Testing
         node.stop()
     }
 
+    @Test(arguments: [true, false])
+    func `only whole bytes get their record back from the list`(isWhole: Bool) async throws {
+        let (first, path, recordPath) = try await startWithFile()
+        first.stop()
+        try removeBothRecords(recordPath)
+        if !isWhole { try scratch.write(Self.bytes.dropLast(), to: path) }
+        let node = try await start()
+        #expect(await node.pass())
+        #expect(await node.store.ask(.find(file)) == (isWhole ? .file(record) : .refused(.failed)))
+        node.stop()
+        #expect(try await faultsAfterStart() == (isWhole ? 0 : 1))
+    }
+
     @Test func `a crash between a deletion and its row is no fault`() async throws {
         let node = try await startWithFile().node
         let older = try scratch.bytes(list)

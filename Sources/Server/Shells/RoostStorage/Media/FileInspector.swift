@@ -51,6 +51,18 @@ struct FileInspector {
         try noteWhole(length: listing.record.length)
     }
 
+    /// Takes a record without holds, made from whole bytes. If the list names nobody who keeps them, the fault stays.
+    func rebuild(from bare: StoredFile) throws(MediaRefusal) -> MediaListing? {
+        if try inspect() == nil {
+            let record: StoredFile = shelf.completed(bare, of: file)
+            guard record.isKept(at: shelf.now) else { return nil }
+            shelf.warn("rebuilding the record of a file from its bytes and the list", file)
+            try shelf.disk { () throws(StorageError) in try folder.write(record, of: file) }
+        }
+        setFault(nil)
+        return try inspect(hasWritten: true)
+    }
+
     /// A part was written in place. Returns whether no damaged one is left.
     func noteRepair(of part: Int, _ record: StoredFile) throws(MediaRefusal) -> Bool {
         guard var fault = shelf.fault(of: file) else { return true }

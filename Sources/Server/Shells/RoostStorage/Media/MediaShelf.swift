@@ -175,14 +175,19 @@ final class MediaShelf: Sendable {
 
     /// Reads one part of a file and compares it with its hash.
     func isWhole(_ part: Int, of listing: MediaListing, dropsCache: Bool = false) throws(MediaRefusal) -> Bool {
+        try read(listing.record.range(ofPart: part), of: listing.file, dropsCache: dropsCache)
+            .map { listing.record.isPart(part, $0) } ?? false
+    }
+
+    /// Fewer bytes at the end of the file; `nil` if the disk has lost them.
+    func read(_ range: Range<Int>, of file: FileID, dropsCache: Bool = false) throws(MediaRefusal) -> [UInt8]? {
         try disk { () throws(StorageError) in
             try unlessLost { () throws(StorageError) in
-                try folder.files.withFile(folder.path(of: listing.file), .read) { open throws(StorageError) in
+                try folder.files.withFile(folder.path(of: file), .read) { open throws(StorageError) in
                     if dropsCache { open.dropFromCache() }
-                    let bytes: [UInt8] = try folder.files.read(open, in: listing.record.range(ofPart: part))
-                    return listing.record.isPart(part, bytes)
+                    return try folder.files.read(open, in: range)
                 }
-            } ?? false
+            }
         }
     }
 

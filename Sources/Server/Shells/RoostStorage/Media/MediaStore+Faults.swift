@@ -58,6 +58,7 @@ extension MediaStore {
         let found: Examination? = await step(on: writer(of: file), at: &pace) { () throws(MediaRefusal) in
             .done(try inspector.inspect(isCheck: true))
         }
+        if case .done(nil) = found, shelf.isListed(file) { return await rebuildRecord(of: file, at: &pace) }
         guard case .done(let listing?) = found, listing.hasBytes else { return found ?? .failed }
         var damaged: Set<Int> = []
         for part in 0..<listing.record.partCount {
@@ -73,6 +74,27 @@ extension MediaStore {
             try inspector.judge(damaged: damaged)
         }
         return isJudged ? .done(listing) : .failed
+    }
+
+    /// Whole bytes and the listed holds make a record again.
+    private func rebuildRecord(of file: FileID, at pace: inout CheckPace) async -> Examination {
+        let inspector = FileInspector(shelf: shelf, file: file)
+        var (length, digests, last): (Int, [UInt8], Int) = (0, [], 0)
+        repeat {
+            let range: Range<Int> = length..<length + FileID.partBytes
+            let part: (Int, [UInt8])? = await step(on: checker, reading: last, at: &pace) { () throws(MediaRefusal) in
+                let bytes: [UInt8] = try inspector.shelf.read(range, of: file) ?? []
+                return (bytes.count, bytes.isEmpty ? [] : SHA256.hash(bytes))
+            }
+            guard let (count, digest) = part else { return .failed }
+            (length, last) = (length + count, count)
+            digests += digest
+        } while last == FileID.partBytes
+        let bare = StoredFile(length: length, digests: digests, holds: [])
+        guard bare.isRecord(of: file) else { return .done(nil) }
+        return await step(on: writer(of: file), at: &pace) { () throws(MediaRefusal) in
+            Examination.done(try inspector.rebuild(from: bare))
+        } ?? .failed
     }
 
     /// The object store has the bytes of a file that are not on this disk, or lacks them.
