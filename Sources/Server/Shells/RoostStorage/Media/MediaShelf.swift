@@ -57,6 +57,8 @@ final class MediaShelf: Sendable {
             }
         }
         self.table = Mutex(table)
+        // Converts a list of the first format. One new row in it would hide all the others from the next start.
+        healList(isCheck: false)
     }
 
     /// The time by which files expire.
@@ -148,8 +150,12 @@ final class MediaShelf: Sendable {
         return Set(copied).union(list?.listing(index) ?? [])
     }
 
-    /// Whether only the list still asks for a file of which the disk has this record.
-    func misses(_ file: FileID, with record: StoredFile?) -> Bool { list?.misses(file, with: record, at: now) == true }
+    /// Whether the list says that the node should have a file.
+    func isListed(_ file: FileID) -> Bool { list?.keeps(file, at: now) == true }
+
+    func completed(_ record: StoredFile, of file: FileID) -> StoredFile {
+        list?.completed(record, of: file) ?? record
+    }
 
     func healList(isCheck: Bool) { attempt { () throws(StorageError) in try list?.heal(isCheck: isCheck) } }
 
@@ -169,14 +175,19 @@ final class MediaShelf: Sendable {
 
     /// Reads one part of a file and compares it with its hash.
     func isWhole(_ part: Int, of listing: MediaListing, dropsCache: Bool = false) throws(MediaRefusal) -> Bool {
+        try read(listing.record.range(ofPart: part), of: listing.file, dropsCache: dropsCache)
+            .map { listing.record.isPart(part, $0) } ?? false
+    }
+
+    /// Fewer bytes at the end of the file; `nil` if the disk has lost them.
+    func read(_ range: Range<Int>, of file: FileID, dropsCache: Bool = false) throws(MediaRefusal) -> [UInt8]? {
         try disk { () throws(StorageError) in
             try unlessLost { () throws(StorageError) in
-                try folder.files.withFile(folder.path(of: listing.file), .read) { open throws(StorageError) in
+                try folder.files.withFile(folder.path(of: file), .read) { open throws(StorageError) in
                     if dropsCache { open.dropFromCache() }
-                    let bytes: [UInt8] = try folder.files.read(open, in: listing.record.range(ofPart: part))
-                    return listing.record.isPart(part, bytes)
+                    return try folder.files.read(open, in: range)
                 }
-            } ?? false
+            }
         }
     }
 
@@ -222,8 +233,13 @@ final class MediaShelf: Sendable {
         guard hasRoom else { throw .diskFull }
     }
 
+    /// A file's record. An older copy on the disk misleads nobody, even before its repair.
+    func record(of file: FileID) throws(MediaRefusal) -> StoredFile? {
+        try firstRecord(of: file).map { completed($0, of: file) }
+    }
+
     /// The first copy of a file's record. A damaged one counts as missing. A check reads past the system's cache.
-    func record(of file: FileID, isCheck: Bool = false) throws(MediaRefusal) -> StoredFile? {
+    func firstRecord(of file: FileID, isCheck: Bool = false) throws(MediaRefusal) -> StoredFile? {
         if !isCheck { options.onRecordRead() }
         return try disk { () throws(StorageError) in
             do throws(StorageError) {
