@@ -39,9 +39,15 @@ def send(socket, group, number):
 
 class Closing(Globe):
     def begin(self, *options, size=1):
+        self.start(*options, size=size)
+        self.join()
+
+    def start(self, *options, size=1):
         self.europe = self.enterContext(self.cluster(0, *options)).nodes[0]
         self.asians = self.enterContext(self.cluster(1, *options, size=size)).nodes
         self.asia = self.asians[0]
+
+    def join(self):
         regions.link(self.europe, self.asia, "asia")
         regions.wait_until_linked([self.europe, *self.asians])
         self.ada, self.bob = person(self.europe, "ada"), person(self.asia, "bob", "bob@example.org")
@@ -86,15 +92,21 @@ class Closing(Globe):
         provider = self.enterContext(Provider(self.port + 90, authority.issue("provider")))
         secret.touch(0o600)
         secret.write_text(SECRET)
-        self.begin("--oidc-issuer", provider.issuer, "--oidc-client-id", CLIENT, "--oidc-client-secret", str(secret))
-        europe, asia, ada, bob = self.europe, self.asia, self.ada, self.bob
+        self.start("--oidc-issuer", provider.issuer, "--oidc-client-id", CLIENT, "--oidc-client-secret", str(secret))
+        europe, asia = self.europe, self.asia
 
-        def sign_on(node):
+        def sign_on(node, subject="4711"):
             key = encode(nodes.RANDOM.randbytes(32))
-            code = provider.authorize(post(node, "sso/start", secret=key)["url"], "4711")
+            code = provider.authorize(post(node, "sso/start", secret=key)["url"], subject)
             return post(node, "sso/finish", secret=key, code=code)
 
         post(asia, "sso/users", ticket=sign_on(asia)["ticket"], name="olga")
+        # Olga has only tried europe. Another person has an account in each region.
+        sign_on(europe)
+        for node, name in (europe, "west"), (asia, "east"):
+            post(node, "sso/users", ticket=sign_on(node, "4712")["ticket"], name=name)
+        self.join()
+        ada, bob = self.ada, self.bob
         paths = [nodes.random_file(self.folder, size) for size in (9, nodes.MIB + 7)]
         files = [upload(asia, bob.token, path) for path in paths]
         # A reader's copy would end after three days.
@@ -109,12 +121,13 @@ class Closing(Globe):
             self.operate(asia, "user", "delete", name, "--yes")
         self.operate(asia, "user", "release", "free", "--yes")
 
-        stock = "3 accounts, 1 group, 2 files and 5 other records"
-        self.assertIn(stock, self.close("--into", "europe", "--dry-run"))
+        stock = "4 accounts, 1 group, 2 files and 6 other records"
+        self.assertRegex(self.close("--into", "europe", "--dry-run"), f"(?s){stock}.*will lose .* in europe: east[.]")
         self.assertIn(stock, self.operate(europe, "region", "unlink", "asia", "--yes", code=1))
         self.assertIn("into itself", self.close("--into", "asia", code=1))
         # One pass, and then both regions crash.
-        self.assertFalse(admin(asia, "regions/close", {"name": "asia", "into": "europe"})["closed"])
+        first = admin(asia, "regions/close", {"name": "asia", "into": "europe"})
+        self.assertEqual((first["closed"], first["found"]["endedSignOns"]), (False, ["east"]))
         for node in europe, asia:
             node.kill()
             node.start()
@@ -144,7 +157,7 @@ class Closing(Globe):
         self.assertEqual(early.request("PUT", "/v1/me/email", {"email": "bob@example.org"}), "EMAIL_TAKEN")
         self.assertEqual(post(europe, "users", name="deleted", password=PASSWORD), "NAME_TAKEN")
         self.assertEqual(post(europe, "users", name="free", password=PASSWORD, invitation=invitation)["user"], "free")
-        self.assertEqual(sign_on(europe)["user"], "olga")
+        self.assertEqual([sign_on(europe, subject)["user"] for subject in ("4711", "4712")], ["olga", "west"])
         self.assertIn("rude", self.operate(europe, "reports"))
 
     def test_an_earlier_backup_brings_no_second_group_and_a_group_can_return(self):

@@ -51,9 +51,11 @@ struct CloseRegionCommand: AsyncParsableCommand {
         say(
             "From now on, \(name) takes no sign-ups, new groups or uploads. Its audit list and reset links stay behind."
         )
+        warn(of: answer, "will lose", into: into)
         if !dryRun {
             if !yes { try ChangeOptions.ask() }
             answer = try await empty(into: into)
+            warn(of: answer, "have lost", into: into)
         }
         if json { try printJSON(answer) }
         guard answer.found.damagedFiles == 0 else {
@@ -67,14 +69,26 @@ struct CloseRegionCommand: AsyncParsableCommand {
 
     private func empty(into: String) async throws -> ClosingAnswer {
         var (last, repeats): (RegionStock, Int) = (RegionStock(), 0)
+        var ended: Set<String> = []
         while repeats < Self.repeatsMax {
-            let answer: ClosingAnswer = try await post("", into: into)
-            if answer.found.isEmpty { return answer }
+            var answer: ClosingAnswer = try await post("", into: into)
+            ended.formUnion(answer.found.endedSignOns)
+            if answer.found.isEmpty {
+                answer.found.endedSignOns = ended.sorted()
+                return answer
+            }
             say("A pass has worked on \(answer.found.text). Looking for more.")
             (last, repeats) = (answer.found, answer.found == last ? repeats + 1 : 0)
             try await Task.sleep(for: .seconds(repeats))
         }
         throw Refused("Region \(name) still has \(last.text). See roost status in both regions, then run this again.")
+    }
+
+    private func warn(of answer: ClosingAnswer, _ verb: String, into: String) {
+        let names: String = Set(answer.found.endedSignOns).sorted().joined(separator: ", ")
+        guard !names.isEmpty else { return }
+        say("These accounts \(verb) their single sign-on, which opens another account in \(into): \(names).")
+        say("Their devices stay logged in. For a new login, run after the closing: roost user reset-password NAME")
     }
 
     private func post(_ step: String, into: String) async throws -> ClosingAnswer {

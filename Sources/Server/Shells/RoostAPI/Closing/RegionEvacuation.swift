@@ -13,6 +13,7 @@ package struct RegionEvacuation: Sendable {
 
     private let here: any RegisterService
     private let there: any RegisterService
+    private let accounts: AccountAccess
     private let departure: HomeDeparture
     private let rewind: Restoration?
     private let targetGeneration: UInt64?
@@ -25,6 +26,7 @@ package struct RegionEvacuation: Sendable {
         targetGeneration: UInt64?, movingUntil end: ContinuousClock.Instant
     ) {
         (here, there) = (registers.local, registers.pinned(to: target))
+        accounts = AccountAccess(registers: registers)
         departure = HomeDeparture(registers: registers, from: own, to: target)
         (self.rewind, self.targetGeneration, self.end) = (rewind, targetGeneration, end)
     }
@@ -33,13 +35,14 @@ package struct RegionEvacuation: Sendable {
 
     /// Returns what it has found at these addresses, moved or not.
     package func take(_ wholes: [Address]) async throws -> RegionStock {
-        try await RegionStock.sum(of: wholes) { whole in
+        let found: RegionStock = try await RegionStock.sum(of: wholes) { whole in
             if whole.kind == .claim { return try await takeRegister(at: whole) }
             let count: Int = try await takeHome(of: whole) ? 1 : 0
             guard whole.isGroup else { return RegionStock(accounts: count) }
-            let identity: RegionStock = try await takeRegister(at: whole.part(.signOn))
-            return try await takeRegister(at: whole.part(.signOnUser)) + identity + RegionStock(groups: count)
+            return try await takeRegister(at: whole.part(.signOnUser)) + RegionStock(groups: count)
         }
+        // Afterwards, because it reads accounts, which do not answer while they move.
+        return try await found + .sum(of: wholes.filter(\.isGroup)) { try await takeSignOn(at: $0.part(.signOn)) }
     }
 
     /// The same for invitations and reports, which join the target's lists.
@@ -132,12 +135,32 @@ package struct RegionEvacuation: Sendable {
         try await there.raiseReleaseTime(at: key, to: time)
     }
 
-    /// A value in the target stays: it is this one, or a later one.
-    private func takeRegister(at key: Address) async throws -> RegionStock {
+    /// A person may have signed on in both regions before their link. Only one account can keep that login.
+    private func takeSignOn(at key: Address) async throws -> RegionStock {
+        let ours: [UInt8] = try await here.perform(.read(key)).value()
+        guard !ours.isEmpty else { return RegionStock() }
+        let theirs: [UInt8] = try await there.perform(.read(key)).value()
+        guard !theirs.isEmpty, let user = try await user(ofSignOn: ours) else { return try await takeRegister(at: key) }
+        let rival: String? = try await self.user(ofSignOn: theirs)
+        let found: RegionStock = try await takeRegister(at: key, replacing: rival == nil ? theirs : [])
+        return rival == nil || rival == user ? found : RegionStock(endedSignOns: [user])
+    }
+
+    /// The account that a sign-on opens, or is creating.
+    private func user(ofSignOn value: [UInt8]) async throws -> String? {
+        guard let tie = try SignOnIdentity.record(in: value)?.tie, let name = UserName(tie.user) else { return nil }
+        let holds: Bool = try await accounts.account(named: name).map(tie.holds) ?? (tie.heldUntil > WallClock.seconds)
+        return holds ? tie.user : nil
+    }
+
+    /// A value in the target stays, unless it is the `unused` one: it is this one, or a later one.
+    private func takeRegister(at key: Address, replacing unused: [UInt8] = []) async throws -> RegionStock {
         let value: [UInt8] = try await here.perform(.read(key)).value()
         guard !value.isEmpty else { return RegionStock() }
         if moves {
-            _ = try await there.update(key) { $0.isEmpty ? value : $0 }
+            _ = try await there.update(key) { $0 == unused ? value : $0 }
+            // Somebody has used that value meanwhile. The next pass looks again.
+            if !unused.isEmpty, try await there.perform(.read(key)).value() != value { return RegionStock(records: 1) }
             _ = try await here.carryOut(.change(key, .replace(value, with: []))).value { _ in .changedMeanwhile }
         }
         return RegionStock(records: 1)

@@ -12,10 +12,15 @@ package struct RegionStock: Codable, Equatable, Sendable {
     package var records: Int = 0
     /// Files without a whole copy, which cannot move. Only an attempt finds them.
     package var damagedFiles: Int = 0
+    /// The users whose single sign-on cannot move, because it opens another account in the target.
+    package var endedSignOns: [String] = []
 
-    package init(accounts: Int = 0, groups: Int = 0, files: Int = 0, records: Int = 0, damagedFiles: Int = 0) {
+    package init(
+        accounts: Int = 0, groups: Int = 0, files: Int = 0, records: Int = 0, damagedFiles: Int = 0,
+        endedSignOns: [String] = []
+    ) {
         (self.accounts, self.groups, self.files, self.records) = (accounts, groups, files, records)
-        self.damagedFiles = damagedFiles
+        (self.damagedFiles, self.endedSignOns) = (damagedFiles, endedSignOns)
     }
 
     /// Whether nothing is left that can move.
@@ -24,7 +29,8 @@ package struct RegionStock: Codable, Equatable, Sendable {
     package static func + (one: RegionStock, other: RegionStock) -> RegionStock {
         RegionStock(
             accounts: one.accounts + other.accounts, groups: one.groups + other.groups, files: one.files + other.files,
-            records: one.records + other.records, damagedFiles: one.damagedFiles + other.damagedFiles)
+            records: one.records + other.records, damagedFiles: one.damagedFiles + other.damagedFiles,
+            endedSignOns: one.endedSignOns + other.endedSignOns)
     }
 
     /// The users and groups that are on their way to a region, which may not know of them yet.

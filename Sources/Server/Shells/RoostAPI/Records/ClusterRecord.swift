@@ -19,6 +19,9 @@ extension ClusterRecord {
         return Address(group: GroupID(number)).part(kind)
     }
 
+    /// The record in a register's value, whatever its key is.
+    static func record(in value: [UInt8]) throws(Denial) -> Self? { try StoredRecord<Self>.decode(value)?.record }
+
     fileprivate static func digest(of key: String) -> Data {
         Data(SHA256.hash(Array("\(kind.rawValue)/\(key)".utf8)))
     }

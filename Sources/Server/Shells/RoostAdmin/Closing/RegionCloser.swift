@@ -6,7 +6,7 @@ import RoostRing
 /// The answer of `POST /admin/v1/regions/close`, and of its plan.
 package struct ClosingAnswer: Codable, Sendable {
     /// What only the closing region had when the pass came to it.
-    package let found: RegionStock
+    package var found: RegionStock
     /// Whether the region can be switched off.
     package let closed: Bool
 }
