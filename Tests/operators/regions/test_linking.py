@@ -187,7 +187,7 @@ class Linking(Globe):
             self.operate(asia, "user", "release", name, "--yes")
             self.assertIn("releasedAtMs", person(node, name).request("GET", f"/v1/users/{name}"))
         self.operate(asia, "user", "move", "ada", "--region", "europe")
-        # Nothing lists this lost account.
+        self.operate(self.europe, "losses", "accept", "--all")
         person(asia, "late")
 
     def test_no_connection_outlasts_a_region(self) -> None:

@@ -36,7 +36,7 @@ extension RegionsAnswer {
     fileprivate static func report(on lostNames: [String]) -> String {
         let more: String = lostNames.count > Self.conflictsShown ? ", …" : ""
         let names: String = lostNames.prefix(Self.conflictsShown).joined(separator: ", ") + more
-        return "Groups or contacts list lost accounts: \(names). Their names stay closed: see roost losses."
+        return "The service has lost accounts: \(names). Their names stay closed: see roost losses."
     }
 
     /// What exists twice, and what the operator can do.

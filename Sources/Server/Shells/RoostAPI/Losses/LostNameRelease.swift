@@ -75,9 +75,11 @@ public struct LostNameRelease: Sendable {
         return try await registers.isStranded(name)
     }
 
-    /// The names without an account that a group or a person lists.
-    package func listedNames(in mentions: [LostNameSearch.Mention]) async throws -> [UserName] {
-        let names: [UserName] = Set(mentions.filter { $0.holder != nil }.map(\.name)).compactMap { UserName($0) }
+    /// The names without an account that are `known`, or that a group or a person lists.
+    package func listedNames(in mentions: [LostNameSearch.Mention], known: [String]) async throws -> [UserName] {
+        let names: [UserName] = Set(mentions.filter { $0.holder != nil }.map(\.name) + known).compactMap {
+            UserName($0)
+        }
         return try await names.mapSideBySide { try await access.account(named: $0) == nil ? [$0] : [] }.flatMap { $0 }
     }
 

@@ -19,6 +19,20 @@ package struct StaleHomes: Sendable {
         _ = try await wholes.filter(\.isGroup).mapSideBySide { try await correctClaim(at: $0.part(.home), in: own) }
     }
 
+    /// Those who have moved from here into a region whose backup lacks that. The correction erases this trace.
+    package func lostMovers(in wholes: [Address]) async throws -> [UserName] {
+        try await wholes.compactMap(\.user).mapSideBySide { try await isLostMover($0) ? [$0] : [] }.flatMap { $0 }
+    }
+
+    private func isLostMover(_ name: UserName) async throws -> Bool {
+        guard let left = try await registers.local.homeMark(of: name), left.stage == .gone,
+            successors[left.region] != nil, try await AccountAccess(registers: registers).account(named: name) == nil
+        else { return false }
+        return try await !registers.homeMarks(of: name).contains {
+            $0.version > left.version || $0.version == left.version && $0.stage == .here
+        }
+    }
+
     /// A sign-up passes over the claim of a retired region. After a restore with `--alone`, no list has that region.
     private func correctClaim(at key: Address, in own: ClusterID) async throws {
         let here: any RegisterService = registers.pinned(to: own)

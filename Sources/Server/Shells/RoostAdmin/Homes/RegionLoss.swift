@@ -10,6 +10,12 @@ import RoostTransport
 /// Keeps the service whole when a region is given up, or comes back from a backup. Groups and contacts still list the
 /// people who went with it, so their names become an open loss, and no stranger can take them.
 struct RegionLoss: Sendable {
+    private struct Movers: Codable, Sendable {
+        let names: [String]
+        let next: Int?
+    }
+
+    private static let movers: Topic<Int, Movers> = Topic("lost-movers", .json, .json, timeout: .seconds(120))
     private static let topic = Topic<Int, Int?>("align", .json, .json, timeout: .seconds(120))
     /// New links between regions take some seconds.
     private static let pauses: [Duration] = [250, 250, 500, 1000, 1000, 2000, 5000, 10_000].map { .milliseconds($0) }
@@ -42,6 +48,7 @@ struct RegionLoss: Sendable {
         (self.accounts, self.exchange) = (accounts, exchange)
         holders = HolderSettlement(accounts: accounts, control: exchange.control)
         calls.answer(Self.topic) { [self] in try await align(pageAt: $0) }
+        calls.answer(Self.movers) { [self] in try await lostMovers(pageAt: $0) }
     }
 
     /// Makes the `change` that puts `list` into effect. Returns the names that stay closed. If a region's release
@@ -58,17 +65,19 @@ struct RegionLoss: Sendable {
         all.holdsAllNames = true
         try await exchange.record(all, cause: Loss.uncheckedRegion)
         try await change(holders)
-        var lost = LostData()
         let remedy: String = list.isEmpty ? "roost reopen --alone" : "this command again"
-        lost.accounts = try await patiently("Nobody can sign up until it is complete: run \(remedy), in this region") {
+        let lost: [String] = try await patiently(
+            "Nobody can sign up until it is complete: run \(remedy), in this region"
+        ) {
+            if bringsBack { try await close(try await lostMovers(in: list)) }
             try await align(list)
-            return try await accounts.listedNames().map(\.text).sorted()
+            return try await accounts.listedNames(known: bringsBack ? await closedNames : []).map(\.text).sorted()
         }
         // A restore brings back people whom an unlink has listed.
-        if bringsBack { try await withdraw(Loss.lostRegion) }
-        if !lost.accounts.isEmpty { try await exchange.record(lost, cause: Loss.lostRegion) }
+        if bringsBack, await !Set(lost).isSuperset(of: closedNames) { try await withdraw(Loss.lostRegion) }
+        try await close(lost)
         try await withdraw(Loss.uncheckedRegion)
-        return lost.accounts
+        return lost
     }
 
     /// After the link of a new region. One that was restored alone still has the claims of regions that no list has.
@@ -85,11 +94,43 @@ struct RegionLoss: Sendable {
         try await accounts.scope(of: await exchange.openLosses().filter { $0.cause != Loss.uncheckedRegion })
     }
 
+    private func close(_ names: [String]) async throws {
+        var lost: LostData = LostData()
+        lost.accounts = Set(names).subtracting(await closedNames).sorted()
+        if !lost.accounts.isEmpty { try await exchange.record(lost, cause: Loss.lostRegion) }
+    }
+
     /// Closes the losses with this cause, whichever node has recorded them. It releases no name.
     private func withdraw(_ cause: String) async throws {
         let ids: [String] = await exchange.openLosses().filter { $0.cause == cause }.map(\.id)
         exchange.ledger.edit { $0.accept(ids, at: WallClock.now) }
         try await exchange.publish()
+    }
+
+    private func lostMovers(in list: [Region]) async throws -> [String] {
+        var names: [String] = []
+        for region in list.active {
+            var next: Int? = 0
+            while let cursor = next {
+                let page: Movers = try await calls.ask(region, Self.movers, cursor)
+                (names, next) = (names + page.names, page.next)
+            }
+        }
+        return names
+    }
+
+    private func lostMovers(pageAt cursor: Int) async throws -> Movers {
+        let (wholes, next): ([Address], Int?) = try await accounts.walk().page(at: cursor)
+        let homes: StaleHomes = staleHomes(in: try await exchange.control.ring())
+        return Movers(names: try await homes.lostMovers(in: wholes).map(\.text), next: next)
+    }
+
+    private func staleHomes(in record: EpochRecord) -> StaleHomes {
+        var successors: [ClusterID: ClusterID] = [:]
+        for old in record.regions where old.isRetired {
+            successors[old.id] = record.regions.active.first { $0.origin == old.origin }?.id
+        }
+        return StaleHomes(registers: exchange.control.registers, successors: successors)
     }
 
     private func align(_ list: [Region]) async throws {
@@ -102,13 +143,7 @@ struct RegionLoss: Sendable {
     private func align(pageAt cursor: Int) async throws -> Int? {
         let record: EpochRecord = try await exchange.control.ring()
         let (wholes, next): ([Address], Int?) = try await accounts.walk().page(at: cursor)
-        var successors: [ClusterID: ClusterID] = [:]
-        for old in record.regions where old.isRetired {
-            successors[old.id] = record.regions.active.first { $0.origin == old.origin }?.id
-        }
-        if !record.otherRegions.isEmpty {
-            try await StaleHomes(registers: exchange.control.registers, successors: successors).correct(wholes)
-        }
+        if !record.otherRegions.isEmpty { try await staleHomes(in: record).correct(wholes) }
         if let restoration = record.restoration, !restoration.isRewind {
             try await FormerHolders(registers: exchange.control.registers, random: accounts.admission.random)
                 .freeSeats(in: wholes, since: restoration.groupVersion, backupAt: restoration.backupAt)

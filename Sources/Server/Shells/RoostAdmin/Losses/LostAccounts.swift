@@ -56,10 +56,10 @@ struct LostAccounts: Sendable {
         return try await release.hasLostNames(scope, mentions: try await mentions(in: scope))
     }
 
-    /// All names without an account that a group or a person of any region lists.
-    func listedNames() async throws -> [UserName] {
+    /// All names without an account that are `known`, or that a group or a person of any region lists.
+    func listedNames(known: [String]) async throws -> [UserName] {
         let all = LostNameSearch.Scope(names: [], slots: nil, of: try await control.ring().slotCount)
-        return try await release.listedNames(in: try await mentions(in: all))
+        return try await release.listedNames(in: try await mentions(in: all), known: known)
     }
 
     /// Throws if a name of these losses may not be opened yet. Returns those that stay taken.
