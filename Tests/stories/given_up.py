@@ -68,7 +68,7 @@ def restore(model, region):
     end_following(model, region)
     backup = model.backups[region]
     namesakes = backup.namesakes(model)
-    # The old mode of sign-up counts, and invitations work again until they expire.
+    # The old mode of sign-up counts, and the saved invitations work again.
     model.regions[region] = copy.deepcopy(backup.region)
     if backup.changes_time < model.now:
         model.regions[region].forget("invitation")
@@ -104,9 +104,10 @@ def restore(model, region):
 
 
 def take_account_back(account, saved):
-    """Its state, password, blocks, tokens, reset links and files are the old ones."""
+    """Its state, password, blocks, tokens and files are the old ones. No reset link works, whenever it was made."""
     later = copy.copy(account)
     vars(account).update(copy_of(saved), is_online=later.is_online, former_homes=later.former_homes)
+    account.grants.update({grant: False for grant in later.grants if grant[0] == "reset link"})
     # A newer device must be linked again.
     account.devices = [device for device in later.devices if device in saved["devices"]]
     # A removed device and an old code work until a device of the account connects.

@@ -4,15 +4,17 @@ import base64
 import contextlib
 import json
 import re
+import resource
 import subprocess
 import time
 
 import pytest
 
+from harness.operating import finish
 from harness.people import Chat
 from harness.regions import peer_address, wait_until_linked
 from harness.waiting import wait_for
-from operators.restoring.case import admin
+from operators.restoring.case import admin, ask
 from push.device import Device, frame
 
 from .globe import PASSWORD, Globe, person, post, write
@@ -273,6 +275,38 @@ class LostRegion(Globe):
         self.assertIn("lost accounts: mia, mover.", self.come_back())
         self.expect_closed_until_accepted(west, "mia", "mover")
 
+    def test_the_link_names_a_lost_mover_whom_nobody_lists(self):
+        for name in "freed", "mover":
+            person(self.europe, name)
+        self.operate(self.europe, "user", "move", "freed", "--region", "asia")
+        self.release(self.asia, "freed")
+        self.back_up()
+        words = "user", "move", "mover", "--region", "asia", "--data", self.europe.folder / "data"
+        advice = finish(self.roost, *words).stderr
+        self.assertIn("lost accounts: mover.", self.come_back())
+        self.assertIn("Back up asia", advice)
+        self.link(self.europe, self.asia, "asia")
+        self.assertEqual(post(self.asia, "users", name="mover", password=PASSWORD), "SIGN_UP_CLOSED")
+
+    def test_nobody_signs_up_while_the_region_with_the_loss_cannot_be_asked(self):
+        def is_told_to_retry():
+            """Europe keeps its link, but accepts no connection for the question. Rarely, asia has one already."""
+            # A node stops if it cannot open a file that it must write.
+            if self.europe.process.poll() is not None:
+                self.restart(self.europe)
+            self.restart(self.asia)
+            wait_until_linked([self.europe, self.asia])
+            files = self.europe.process.pid, resource.RLIMIT_NOFILE
+            limits = resource.prlimit(*files)
+            resource.prlimit(*files, (3, limits[1]))
+            answer = ask(self.asia, "POST /v1/users", body={"name": "mia", "password": PASSWORD})
+            resource.prlimit(*files, limits)
+            self.assertIn(answer.status, (403, 503))
+            return answer.status == 503 and "region europe cannot say" in str(answer.json)
+
+        self.operate(self.europe, "losses", "declare", "--yes")
+        wait_for("the refusal", is_told_to_retry)
+
     def test_a_stranger_gets_no_seat_in_a_region_that_is_restored_alone(self):
         west = found(self.ada, self.bob)
         self.operate(self.europe, "backup", self.europe.folder / "backups")
@@ -358,6 +392,7 @@ class LostRegion(Globe):
         self.back_up()
         former = self.emigrate()
         self.come_back()
+        self.operate(self.europe, "losses", "accept", "--all")
         later = person(self.europe, "mover")
         self.move("europe")
         self.expect_no_heritage(former, later, self.asia)
@@ -367,6 +402,7 @@ class LostRegion(Globe):
         self.back_up()
         former = self.emigrate()
         self.come_back()
+        self.operate(self.europe, "losses", "accept", "--all")
         later = person(self.europe, "mover")
         self.operate(self.europe, "region", "close", "asia", "--into", "europe", "--yes")
         self.expect_no_heritage(former, later, self.asia)

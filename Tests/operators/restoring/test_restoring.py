@@ -100,7 +100,6 @@ class Secrets(Case):
         link = ask(node, f"POST /v1/media/{file}/link", token, {}).json["path"]
         admin(node, "sign-up", {"mode": "invitation"})
         code, reader = admin(node, "invitations", {"uses": 2})["code"], admin(node, "read-token", {})["token"]
-        reset = admin(node, "users/alice/reset", {})["code"]
         key, origin = ask(node, "GET /v1/push/key", token).json, ask(node, "GET /readyz").json
         self.back_up()
 
@@ -123,7 +122,6 @@ class Secrets(Case):
         self.assertEqual(ask(node, f"GET {link}").content, content)
         self.assertEqual(ask(node, "POST /v1/users", body=ACCOUNT).status, 403)
         self.assertEqual(ask(node, "POST /v1/users", body=ACCOUNT | {"invitation": code}).status, 201)
-        self.assertLess(ask(node, "POST /v1/password-reset", body={"code": reset, "password": "a new one"}).status, 300)
         wait_for("the token that reads", lambda: ask(node, "GET /admin/v1/status", reader).status == 200)
 
     @pytest.mark.needs("pebble", "openssl")

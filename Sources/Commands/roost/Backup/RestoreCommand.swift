@@ -99,6 +99,7 @@ struct RestoreCommand: AsyncParsableCommand {
                     let end: ClusterFactsAnswer = try await cluster.finish()
                     (region, loss) = (end.awaitsLinkAs, end.lossReport)
                 }
+                if let warning = await RestoredInvitations(admin: admin).warning() { opened.display.warn(warning) }
             }
             var restored = BackupReport(index, counts: outcome?.counts)
             let gaps: BackupGaps = outcome?.gaps ?? BackupGaps()
@@ -126,6 +127,8 @@ struct RestoreCommand: AsyncParsableCommand {
             let hadLoss: Bool = index.notes?.setback != nil || !gaps.isEmpty
             opened.display.say(
                 RestoreCommand.losses(since: report.shownTime, changesUntil: restored.changesUntil, hadLoss: hadLoss))
+            opened.display.say(
+                "Links for new passwords have ended. roost user reset-password and import make new ones.")
             for line in choice?.omissions ?? [] { opened.display.say(line) }
             if closed { opened.display.say("\nNobody can connect yet. To let people in: roost reopen") }
         }

@@ -34,6 +34,9 @@ extension Denial {
         .forbidden, .accountDisabled, "the account is disabled: contact the operator of this service")
     static let badResetLink = Denial(
         .forbidden, .badResetLink, "this link is incomplete, used or expired: ask the operator for a new one")
+    static let resetLinkBeforeRestore: Denial = Denial(
+        .forbidden, .badResetLink,
+        "this link has ended, because the server was restored: ask the operator for a new one")
     package static let unknownUser = Denial(.missing, .unknownUser, "user not found: check the spelling")
     static let badMessageID = Denial(.invalid, .badMessageID, "a message id has the form to:device:stream:n")
     static let unknownMessage = Denial(.missing, .unknownMessage, "message not found: none of your devices has sent it")

@@ -13,7 +13,17 @@ extension Admission {
         /// The salt of the password that it replaces. So the change of the password ends the link in the same step.
         let salt: Data
         let expiresAtMs: UInt64
+        /// The home's last restore or rewind when the link was made; 0 for none. Release 0.7 leaves it out.
+        let restoredAtMs: WallTime?
+
+        /// A restore may have undone the link's use.
+        func isNewer(thanRestoreAt time: WallTime) -> Bool {
+            guard let restoredAtMs else { return (time + .days(Admission.resetDaysMax)).milliseconds < expiresAtMs }
+            return restoredAtMs == time
+        }
     }
+
+    package static let resetDaysMax: Int = 30
 
     package struct ResetLink: Encodable {
         let user: String
@@ -26,7 +36,9 @@ extension Admission {
     package func newResetLink(for account: Account, until end: UInt64) async throws -> ResetLink {
         let name: String = account.name.text
         let secret = LinkSecret(random: random)
-        let link = Link(secretHash: secret.hash, salt: Data(account.password.salt), expiresAtMs: end)
+        let link: Link = Link(
+            secretHash: secret.hash, salt: Data(account.password.salt), expiresAtMs: end,
+            restoredAtMs: try await lastRestore(of: account.name))
         try await registers.home(of: Address(account.name)).update(Link.self, key: name) { $0 = link }
         let code = "\(name).\(secret.text)"
         return ResetLink(user: name, code: code, link: "\(publicURL)/#reset=\(code)", expiresAtMs: end)
@@ -36,7 +48,8 @@ extension Admission {
     package func hasResetLink(_ account: Account) async throws -> Bool {
         let home: any RegisterService = try await registers.home(of: Address(account.name))
         guard let link = try await home.record(Link.self, key: account.name.text) else { return false }
-        return WallClock.now.milliseconds < link.expiresAtMs && link.salt == Data(account.password.salt)
+        return link.isNewer(thanRestoreAt: try await lastRestore(of: account.name))
+            && WallClock.now.milliseconds < link.expiresAtMs && link.salt == Data(account.password.salt)
     }
 
     func account(ofResetCode pasted: String) async throws(Denial) -> Account {
@@ -48,7 +61,21 @@ extension Admission {
             WallClock.now.milliseconds < link.expiresAtMs, let account = try await access.account(named: name),
             account.isPerson, Data(account.password.salt) == link.salt
         else { throw .badResetLink }
+        // After the reads, which may have waited for a rewind.
+        guard link.isNewer(thanRestoreAt: try await lastRestore(of: name)) else { throw .resetLinkBeforeRestore }
         guard account.state == .active else { throw .accountDisabled }
         return account
+    }
+
+    /// Throws if the user's home cannot say.
+    private func lastRestore(of name: UserName) async throws(Denial) -> WallTime {
+        guard let home = try await registers.foreignRegion(of: Address(name)) else {
+            return await registers.restoredAt ?? 0
+        }
+        do {
+            return try await restoreTime(home) ?? 0
+        } catch {
+            throw .unavailable
+        }
     }
 }

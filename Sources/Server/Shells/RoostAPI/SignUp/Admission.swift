@@ -25,7 +25,7 @@ public struct Admission: Sendable {
     /// Whether the nodes have memory for another account.
     public var hasRoom: @Sendable () async -> Bool = { true }
     /// Whether a free name may have belonged to an account that is lost. Only operators give out such a name.
-    public var isLost: @Sendable (UserName) async -> Bool = { _ in false }
+    package var isLost: @Sendable (UserName) async throws(Denial) -> Bool = { _ in false }
     /// Whether an open loss of this region may have undone changes.
     public var hasOpenLoss: @Sendable () async -> Bool = { false }
     /// When a region was restored; `nil` if never.
@@ -113,7 +113,7 @@ public struct Admission: Sendable {
         let found = try await check(invitation: code, for: name)
         // It runs once the name was found free: that read may be what finds the loss.
         func makeUnlessLost() async throws(Denial) -> Account {
-            guard await !isLost(name) else { throw .nameLost }
+            guard try await !isLost(name) else { throw .nameLost }
             return try await make()
         }
         return try await access.limits.counting(.account, .address(address.limitKey)) {
@@ -193,7 +193,7 @@ public struct Admission: Sendable {
         _ = try await ([own] + registers.otherRegions).mapSideBySide { region in
             let home: any RegisterService = registers.pinned(to: region)
             guard try await home.homeMark(of: name)?.stage == .here, let restored = try await restoreTime(region),
-                try await home.releaseTime(at: key) ?? 0 < restored, await !isLost(name),
+                try await home.releaseTime(at: key) ?? 0 < restored, try await !isLost(name),
                 try await access.account(named: name) == nil
             else { return }
             try await registers.noteRelease(of: name, at: restored)

@@ -70,12 +70,17 @@ package final class RegionCalls: Sendable {
             throw Denial(RegionPlan.Refusal.retired(region.name))
         }
         guard let handler = handlers[topic] else {
-            throw Denial.retry("its node is still starting, or has an older release")
+            throw Denial.retry("its node does not know the question: it is still starting, or of an older release")
         }
         return try await handler(try reader.readRaw(reader.left))
     }
 
     // MARK: Asking
+
+    /// Whether a node of release 0.7 does not know the topic. Only these words tell it from a later one that starts.
+    static func isUnknownToOldRelease(_ refusal: Denial) -> Bool {
+        refusal.text.hasSuffix("its node is still starting, or has an older release")
+    }
 
     /// Asks one seed after the other, or this node for its own region. Throws a `Denial`.
     @discardableResult
@@ -110,7 +115,9 @@ package final class RegionCalls: Sendable {
             do {
                 return try Self.body(of: try await pool.ask(seed, bytes, by: min(end, .now() + time)))
             } catch {
-                refusal = (error as? RegionCallFailure).map { .retry("\(seed) \($0.text)") } ?? Denial(any: error)
+                let silence: Denial? = (error as? RegionCallFailure).map { .retry("\(seed) \($0.text)") }
+                // A seed that is down must not hide the region's release.
+                if silence == nil || !Self.isUnknownToOldRelease(refusal) { refusal = silence ?? Denial(any: error) }
                 state.withLock { $0.turns[region.id] = turn % region.seeds.count + 1 }
             }
         }

@@ -43,7 +43,8 @@ package actor LossExchange: Service {
     let control: any NodeControl
     /// This node's versions at the end of its last exchange with each node.
     private var shared: [NodeID: LossBook.Versions] = [:]
-    private var hasAsked: Bool = false
+    /// Whether most members have told their losses since the start.
+    private(set) var hasAsked: Bool = false
 
     package init(ledger: LossLedger, control: any NodeControl) {
         (self.ledger, self.control) = (ledger, control)

@@ -64,7 +64,7 @@ struct AdmissionAdminResources: AdminFeature {
     private func reset(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let name: UserName = try context.userName()
         let terms = try await RoostAPI.RequestBody.decode(Terms.self, request, context, empty: Terms())
-        let end: UInt64 = try LinkSecret.end(after: terms.lifetimeS, daysDefault: 1, daysMax: 30)
+        let end: UInt64 = try LinkSecret.end(after: terms.lifetimeS, daysDefault: 1, daysMax: Admission.resetDaysMax)
         guard let account = try await admission.access.account(named: name), account.isPerson else {
             throw Denial.unknownUser
         }
@@ -79,7 +79,7 @@ struct AdmissionAdminResources: AdminFeature {
         let release = NameRelease(name: name, access: admission.access)
         let isStranded: Bool = try await lost.isStranded(name)
         if !isStranded { try await release.check() }
-        guard await !admission.hasOpenLoss(), await !admission.isLost(name) else {
+        guard await !admission.hasOpenLoss(), try await !admission.isLost(name) else {
             throw Denial(
                 .conflict, .nameTaken,
                 "a loss may have put \(name) back into groups, which the next holder would inherit: first see roost losses"
