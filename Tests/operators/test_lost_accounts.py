@@ -282,13 +282,13 @@ def test_a_stranger_inherits_nothing_of_an_account_that_went_with_its_owners(sta
     assert (members(alice, group), waiting(stranger)) == ({kept: True}, [])
 
 
-def test_the_nodes_accept_a_loss_of_owners_that_has_taken_no_account(start_cluster):
+def test_a_loss_of_owners_that_has_taken_no_account_closes_no_name(start_cluster):
     node, other = start_cluster(2, OPTIONS, 8).nodes
     alice, _ = join(node, "alice"), join(node, LOST)
     group = create(alice, LOST)
     other.kill()
     eventually(operate, node, "forget", "n1", "--accept-loss", "--yes")
-    wait_for("the acceptance", lambda: (known := losses(node))["accepted"] and not known["losses"], pause=0.3)
+    wait_for("free names", lambda: [loss["cause"] for loss in losses(node)["losses"]] == ["uncheckedChanges"], 0.3)
     assert (len(members(alice, group)), sign_up(node, "carol")) == (2, None)
 
 

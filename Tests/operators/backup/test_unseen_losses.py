@@ -11,11 +11,11 @@ from harness import build, nodes
 from harness.http_client import request
 from harness.operating import admin_request, finish
 from harness.waiting import wait_for
-from operators.damage.servers import copy, data
+from operators.damage.servers import copy, data, eventually
 from operators.restoring.case import upload
 
 from .followed_site import Site
-from .test_setbacks import causes, expect_hold_until_accepted, nightly, numbers
+from .test_setbacks import causes, expect_hold_until_accepted, nightly, numbers, put_back_a_copy
 
 FOLDERS = "media", "media-records"
 
@@ -59,6 +59,28 @@ def test_a_deleted_record_accepts_no_loss(site):
         for file in folder.glob("losses*"):
             file.unlink()
     expect_hold_until_accepted(site, "uncheckedBackup")
+
+
+def test_an_accepted_loss_hides_no_older_copy(site):
+    site.begin(1)
+    put_back_a_copy(site, nightly, lambda site, keep: keep(site))
+    with stopped(site) as folder:
+        for name in "losses", "losses.copy":
+            (folder / name).write_text("damaged")
+    assert causes(site) == ["lostRecord"]
+    eventually(site.ask, "losses", "accept", "--all")
+    expect_hold_until_accepted(site, "olderCopy")
+
+
+def test_what_lost_owners_may_have_undone_waits_for_an_operator(site):
+    site.begin(2)
+    nightly(site)
+    site.nodes[1].kill(signal.SIGTERM)
+    site.nodes = [site.node]
+    eventually(site.ask, "forget", "n1", "--accept-loss", "--yes")
+    wait_for("free names", lambda: "Accepted" in site.ask("losses").stdout and "lostOwners" not in causes(site), 0.2)
+    assert "who must be disabled" in site.ask("losses").stdout
+    expect_hold_until_accepted(site, "uncheckedChanges")
 
 
 @pytest.mark.parametrize("is_older_copy", [False, True])

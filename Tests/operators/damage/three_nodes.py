@@ -6,7 +6,7 @@ import signal
 from harness import waiting
 
 from . import harms
-from .servers import REFUSED, data, is_running, names
+from .servers import REFUSED, data, eventually, is_running, names
 from .trial import Trial
 
 
@@ -35,11 +35,16 @@ class ThreeNodes(Trial):
             node.wait_until_ready()
         getattr(self, case.action)()
         self.story.expect_all(self.victim, "the damaged node, now alone,")
-        alarms = [loss for loss in self.site.losses(self.victim) if loss["cause"] != "lostOwners"]
-        assert not alarms, f"a false alarm: {alarms}"
-        self.site.expect_health(self.victim)
+        eventually(self.expect_health_without_the_others)
         self.expect_service(self.victim)
         self.expect_known_files()
+
+    def expect_health_without_the_others(self):
+        losses = self.site.losses(self.victim)
+        assert all(loss["cause"] == "uncheckedChanges" for loss in losses), f"a false alarm: {losses}"
+        for loss in losses:
+            self.site.run("losses", "accept", loss["id"], at=self.victim)
+        self.site.run("status", "--check", at=self.victim)
 
     @property
     def is_refused(self):

@@ -65,7 +65,10 @@ public struct SetbackSearch: Sendable {
         let covered: WallTime = verdict.setback?.lossAt ?? 0
         var before: Int? = ahead?.number
         if let ahead {
-            verdict.isUnrecorded = max(losses.openAt, losses.acceptedAt) <= max(ahead.time, covered)
+            let lostAt: WallTime = max(losses.openAt, losses.acceptedAt)
+            // Only a loss of unknown records explains a missing stamp, and such a loss has a rewind.
+            let explainedAt: WallTime = ahead.notes?.isStamped == true ? min(lostAt, losses.rewoundAt) : lostAt
+            verdict.isUnrecorded = explainedAt <= max(ahead.time, covered)
         } else if let (head, isProven) = gap {
             let seen: WallTime = max(covered, head.round.lossAt)
             let isRecorded: Bool = losses.openAt > seen || losses.acceptedAt > max(covered, head.readAt, last.time)

@@ -37,7 +37,10 @@ struct LossesCommand: AsyncParsableCommand {
                 // The ring has changed all the same.
                 return Output.warning("Cannot say whether accounts are lost: \(error)")
             }
-            guard known.losses.contains(where: { $0.cause == DataLoss.Cause.lostOwners.rawValue }) else { return }
+            guard !known.losses.isEmpty else { return }
+            guard known.losses.contains(where: { $0.cause == DataLoss.Cause.lostOwners.rawValue }) else {
+                return Output.warning("Status warns, and all backups stay, until you have checked: see roost losses.")
+            }
             try await Task.sleep(for: .milliseconds(500))
         }
         Output.warning("Accounts may be lost, and their names stay closed: see roost losses.")
@@ -56,6 +59,7 @@ struct LossesCommand: AsyncParsableCommand {
         private static let causes: [String: String] = [
             "damagedLog": "a damaged log", "damagedFile": "missing or damaged files",
             "lostOwners": "owners that were given up",
+            Loss.uncheckedChanges: "the last changes may have gone with owners that were given up",
             "olderCopy": "the nodes run on an older copy of their data. roost backup list may say who has gone back",
             "incompleteBackup": "the backup that was restored lacked it",
             Loss.lostRegion: "a region that was unlinked, or restored from an earlier time",
@@ -82,9 +86,11 @@ struct LossesCommand: AsyncParsableCommand {
             LossesCommand.printDoubts(of: answer)
             guard !answer.losses.isEmpty else { return print("No open loss is known.") }
             if answer.losses.contains(where: \.lost.mayUndoChanges) {
+                print("Sign-up refuses the names that may be lost. To give one back to its holder: roost user add NAME")
+            }
+            if answer.losses.contains(where: { $0.lost.mayUndoChanges || $0.cause == Loss.uncheckedChanges }) {
                 print(
                     """
-                    Sign-up refuses the names that may be lost. To give one back to its holder: roost user add NAME
                     A lost change brings back what was before it, so check:
                       who may sign up: roost sign-up, and roost invite list
                       who must be disabled or deleted: roost user list, and roost audit

@@ -82,12 +82,14 @@ extension Diagnosis {
         let losses: [LossNote] = view.losses ?? []
         guard
             let worst = losses.first(where: \.mayUndoChanges) ?? losses.first(where: { !$0.isOnlyFiles })
-                ?? losses.first(where: { $0.cause != Loss.uncheckedBackup })
+                ?? losses.first(where: { !Loss.isDoubt($0.cause) })
         else {
             return losses.first.map {
                 Finding(
                     kind: .dataLost, severity: .warning,
-                    cause: "a backup cannot tell whether the cluster has lost data",
+                    cause: $0.cause == Loss.uncheckedChanges
+                        ? "the last changes may have gone with nodes that were given up"
+                        : "a backup cannot tell whether the cluster has lost data",
                     effect: "users may miss data, and no backup is deleted", advice: "see what to do with",
                     command: "roost losses", since: $0.foundAtMs)
             }

@@ -15,6 +15,8 @@ package struct Loss: Codable, Equatable, Sendable {
 
     /// The cause for a backup that cannot tell whether the cluster is behind its target. It only keeps the backups.
     package static let uncheckedBackup: String = "uncheckedBackup"
+    /// What stays of a loss of owners once its names are free: changes may be undone. It only keeps the backups.
+    package static let uncheckedChanges: String = "uncheckedChanges"
     /// The cause of a loss whose own record is gone.
     package static let lostRecord: String = "lostRecord"
     /// The cause for accounts that went with a region. It undoes nothing in the region that records it.
@@ -50,15 +52,18 @@ package struct Loss: Codable, Equatable, Sendable {
         lost.holdsAllNames = cause == Self.lostRecord
     }
 
+    /// Whether a cause leaves it open that nothing is lost.
+    static func isDoubt(_ cause: String?) -> Bool { cause == uncheckedBackup || cause == uncheckedChanges }
+
     package var isOpen: Bool { acceptedAtMs == nil }
 
     /// Like `n1 has lost 2 files`.
-    package var sentence: String { "\(node) \(cause == Self.uncheckedBackup ? "may have" : "has") lost \(summary)" }
+    package var sentence: String { "\(node) \(Self.isDoubt(cause) ? "may have" : "has") lost \(summary)" }
 
     package var reach: Reach {
         switch cause {
         case Self.lostRegion, Self.uncheckedRegion: .otherRegions
-        case "damagedFile", "incompleteBackup", Self.uncheckedBackup: .otherData
+        case "damagedFile", "incompleteBackup", Self.uncheckedBackup, Self.uncheckedChanges: .otherData
         default: .registers
         }
     }

@@ -123,6 +123,14 @@ package final class LossLedger: Sendable {
         }
     }
 
+    /// Accepts losses that no operator has seen. If they may have undone changes, that doubt stays open.
+    func reduceToDoubt(_ ids: [String]) {
+        edit { book in
+            guard book.accept(ids, at: WallClock.now).contains(where: \.mayUndoChanges) else { return }
+            book.record(LostData(), from: nil, in: newLoss(Loss.uncheckedChanges))
+        }
+    }
+
     /// Changes the book in memory.
     @discardableResult
     func edit<Value: Sendable>(_ change: (inout LossBook) -> Value) -> Value {

@@ -72,8 +72,8 @@ struct LossResources: AdminFeature, Service {
         try await keep([acceptLostOwners()])
     }
 
-    /// Accepts what this node has lost to `roost forget --accept-loss`, until the task is cancelled. If accounts are
-    /// among that, it stays open: the operator may want to give their names back first.
+    /// Frees the names that `roost forget --accept-loss` has closed, until the task is cancelled. If accounts are
+    /// lost, they stay closed: the operator may want to give their names back first.
     private func acceptLostOwners() -> Task<Void, any Error> {
         Task {
             var pause: Duration = Self.pauseMin
@@ -85,9 +85,7 @@ struct LossResources: AdminFeature, Service {
                 }
                 guard !own.isEmpty, own != handled else { continue }
                 do {
-                    if try await !accounts.exist(in: own) {
-                        exchange.ledger.edit { $0.accept(own.map(\.id), at: WallClock.now) }
-                    }
+                    if try await !accounts.exist(in: own) { exchange.ledger.reduceToDoubt(own.map(\.id)) }
                     handled = own
                     pause = Self.pauseMin
                 } catch {
