@@ -70,6 +70,9 @@ def ticks(world):
         state, sender = mark(world, message), world.devices[message.device]
         if state == "✓✓" and not isinstance(message.chat, Group) and not has_shown(world, message.chat, message):
             yield Finding("no tick of a message is false", message.text)
+        # Until its name has another holder, the nodes say that a lost account is gone.
+        if state == "✓" and world.model.holder(message.chat.name) is message.chat and message.chat.state == "lost":
+            yield Finding(TOLD_RULE, f"the lost {message.chat.name} lacks {message.text}")
         for reader in message.due:
             if state in TOLD or has_shown(world, reader, message):
                 continue

@@ -22,6 +22,7 @@ import { isBarred } from "./writers.js";
  *     { type: "sent", id: number, sentAtMs?: number } | { type: "refused", id: number, code: string } |
  *     { type: "receipt" | "groupReceipt", receipt: any } | { type: "newcomer", chat: string, tells: boolean } |
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
+ *     { type: "doubt", chat: string, atMs: number } |
  *     { type: "restored", chat: string, lostMs: number[] } | import("../session/readers.js").Answer |
  *     { type: "started" } |
  *     { type: "read", read: any } | { type: "withdrawn", id: number } | { type: "done", key: number }} Update
@@ -63,6 +64,7 @@ export class Changes {
             case "receipt": return this.#marks.takeReceipt(update.receipt);
             case "groupReceipt": return this.#marks.takeGroupReceipt(update.receipt);
             case "report": return this.#marks.takeReport(update);
+            case "doubt": return this.#marks.doubt(update);
             case "account": return this.#marks.takeAccount(update);
             case "started": return this.#marks.doubtUnchecked();
             case "newcomer": return this.#tellLifetimes(update.chat, update.tells);

@@ -54,7 +54,10 @@ export class Marks {
     async settle(entry) {
         const { author, tick: before = 0, refused, message, key, chat: name } = entry;
         if (author !== this.#user || before < ticks.sent || before > ticks.read || refused || !message) return;
-        const { tick, loss } = markOf(await this.#fateOf(entry), before);
+        const fate = await this.#fateOf(entry);
+        // An account that the nodes have lost sends no receipt.
+        if (fate.isAccountDeleted && Math.max(before, fate.receipts) === ticks.sent) fate.dropped = [name];
+        const { tick, loss } = markOf(fate, before);
         if (loss) await this.#keepReports(name, message);
         const chat = await this.#store.chat(name);
         if (chat.ticking && tick < ticks.read && !chat.ticking.includes(key)) {
@@ -63,11 +66,16 @@ export class Marks {
         if (entry.loss?.reason === "restored" && !loss && tick === ticks.sent) return;
         if (tick !== before || JSON.stringify(loss) !== JSON.stringify(entry.loss)) {
             await this.#store.put({ ...entry, tick, loss });
-            if (loss?.reason !== "dropped" || name.startsWith("~")) return;
             // The receipt is the same for a deleted account and for a damaged disk.
-            const { upToMs = 0, count = 0 } = chat.doubt ?? {};
-            chat.doubt = { upToMs: Math.max(upToMs, entry.atMs), count: count + 1 };
+            if (loss?.reason === "dropped" && !fate.isInGroup) await this.doubt(entry);
         }
+    }
+
+    /** @param {{ chat: string, atMs: number }} entry The nodes must be asked whether its reader exists. */
+    async doubt(entry) {
+        const chat = await this.#store.chat(entry.chat);
+        const { upToMs = 0, count = 0 } = chat.doubt ?? {};
+        chat.doubt = { upToMs: Math.max(upToMs, entry.atMs), count: count + 1 };
     }
 
     /**
@@ -80,8 +88,8 @@ export class Marks {
         if (chat.doubt?.count === asked.count) chat.doubt = undefined;
         if (deletedUpToMs <= (chat.deletedUpToMs ?? 0)) return;
         chat.deletedUpToMs = deletedUpToMs;
-        for (const entry of await this.#lost("dropped")) {
-            if (entry.chat === name && entry.atMs <= deletedUpToMs) await this.settle(entry);
+        for (const entry of await result(this.#entries.index("chat").getAll(IDBKeyRange.bound([name], [name, []])))) {
+            if ((entry.origin || entry.id) && entry.tick === ticks.sent) await this.settle(entry);
         }
     }
 

@@ -37,39 +37,59 @@ const listMax = 200;
  */
 export async function followRestore(device, database, { backupAtMs = 0, restoredAtMs, generation = 1 }, isOwn) {
     const { state, state: { self: { restores = [], changedAtMs = Infinity } } } = device;
-    const isRewind = backupAtMs < restoredAtMs && (restoredAtMs - backupAtMs) % day === 0;
-    // A rewind knows no start, and loses little. So it doubts only the time for which copies are kept.
-    const fromMs = isRewind ? Math.max(backupAtMs, restoredAtMs - copyLifetimeMs) : backupAtMs;
-    const past = await readPast(database, state.user, (atMs) => fromMs <= atMs && atMs <= restoredAtMs);
-    const hasMissedOne = generation > Math.max(0, ...restores.map((known) => known.generation ?? 1)) + 1;
-    const { copies, hasLost } = choose(state, past, hasMissedOne ? 0 : backupAtMs, isRewind ? Infinity : backupAtMs);
-    sendAgain(device, copies);
-    announce(state, copies, restoredAtMs);
-    const hasMarked = mark(state, past, new Set(copies.map(({ id }) => id)));
+    const { own, lifetimes, awaited, latestMs } = await readHistory(database, state.user);
     state.changeSelf({ restores: [...restores, { restoredAtMs, generation }].slice(-knownMax) });
-    if (hasLost || hasMarked || (isOwn && (isRewind || changedAtMs >= backupAtMs))) {
-        state.changeSelf({ isRestoreNew: true, lostSinceMs: backupAtMs });
+    // An account that the nodes have lost sends no receipt.
+    for (const [chat, atMs] of awaited) state.updates.push({ type: "doubt", chat, atMs });
+    const isOfGoneRegion = backupAtMs === 0;
+    if (isOfGoneRegion && generation <= 1) return;
+    const isRewind = backupAtMs < restoredAtMs && (restoredAtMs - backupAtMs) % day === 0;
+    const endMs = isOfGoneRegion ? Math.ceil(Math.max(state.nowMs + state.self.clockMs, latestMs)) : restoredAtMs;
+    // A lost time hides the earlier ones of its region. This device has heard of those before its latest message.
+    const heardUpToMs = Math.min(latestMs || endMs, endMs);
+    const isGuess = isRewind || isOfGoneRegion || (generation > 1 && heardUpToMs < backupAtMs);
+    // Without a known start, it doubts the time for which it kept copies.
+    const fromMs = isGuess ? heardUpToMs - copyLifetimeMs : backupAtMs;
+    /** @type {Past} */
+    const past = { own, lifetimes, isDoubted: (atMs) => fromMs <= atMs && atMs <= endMs };
+    const { copies, hasLost } = choose(state, past, fromMs);
+    sendAgain(device, copies);
+    announce(state, copies, endMs);
+    const hasMarked = mark(state, past, new Set(copies.map(({ id }) => id)));
+    const oldestMs = (isGuess ? [...own.values()] : []).filter(hasOneTick)
+        .reduce((first, { atMs }) => Math.min(first, atMs), fromMs);
+    if (hasLost || hasMarked || oldestMs < fromMs || (isOwn && (isRewind || changedAtMs >= fromMs))) {
+        state.changeSelf({ isRestoreNew: true, lostSinceMs: Math.min(oldestMs, backupAtMs || Infinity) });
     }
 }
 
-/**
- * @param {Parameters<typeof followRestore>[1]} database
- * @param {string} user
- * @param {Past["isDoubted"]} isDoubted
- * @returns {Promise<Past>}
- */
-async function readPast(database, user, isDoubted) {
+/** @param {Mark & { mayMark: boolean }} message Only one of this device counts. */
+const hasOneTick = ({ id, mayMark, tick, loss }) => id !== undefined && mayMark && tick === ticks.sent && !loss;
+
+/** @param {Parameters<typeof followRestore>[1]} database @param {string} user */
+async function readHistory(database, user) {
+    /** @type {Past["own"]} */
     const own = new Map();
+    /** @type {Map<string, number>} The people who owe a receipt, with the time of the latest such message. */
+    const awaited = new Map();
+    let latestMs = 0;
     for await (const entry of database.everyEntry()) {
-        const { author, chat, message, id, atMs, tick, loss, endsAtMs, isDoubted: wasDoubted } = entry;
+        const { author, chat, message, id, atMs, tick = 0, loss, endsAtMs, isDoubted: wasDoubted } = entry;
+        if (!message) continue;
+        if (id === undefined || (tick >= ticks.sent && !loss)) latestMs = Math.max(latestMs, atMs);
+        if (author !== user) continue;
         const mayMark = (entry.type === "text" || entry.event?.event === "erased") && !entry.call && chat !== user;
-        if (author === user && message) own.set(message, { id, atMs, tick, loss, endsAtMs, mayMark, wasDoubted });
+        own.set(message, { id, atMs, tick, loss, endsAtMs, mayMark, wasDoubted });
+        if (tick === ticks.sent && (!loss || loss.reason === "restored") && chat !== user && !chat.startsWith("~")) {
+            awaited.set(chat, Math.max(awaited.get(chat) ?? 0, atMs));
+        }
     }
-    return { own, isDoubted, lifetimes: new Map((await database.chats()).map((chat) => [chat.name, chat.lifetimeS])) };
+    const lifetimes = new Map((await database.chats()).map((chat) => [chat.name, chat.lifetimeS]));
+    return { own, lifetimes, awaited, latestMs };
 }
 
-/** @param {State} state @param {Past} past @param {number} undeliveredSinceMs @param {number} deliveredSinceMs */
-function choose(state, past, undeliveredSinceMs, deliveredSinceMs) {
+/** @param {State} state @param {Past} past @param {number} sinceMs */
+function choose(state, past, sinceMs) {
     /** @type {Chosen[]} */
     const copies = [];
     let hasLost = false;
@@ -79,11 +99,12 @@ function choose(state, past, undeliveredSinceMs, deliveredSinceMs) {
         const { to, seed, readers, storedAtMs = 0 } = copy;
         const content = readContent(copy.json);
         const { tick = 0, loss, endsAtMs = Infinity, atMs: firstAtMs = storedAtMs } = past.own.get(copy.message) ?? {};
-        // The person may have written a failed message again.
-        if (!seed || isControl(content.type) || content.call || loss || endsAtMs <= state.nowMs) continue;
+        // The person may have written a failed message again, unless its reader was gone. A restore can undo that.
+        if (loss && loss.reason !== "accountDeleted") continue;
+        if (!seed || isControl(content.type) || content.call || endsAtMs <= state.nowMs) continue;
         if (tick > ticks.sent) reached.add(to);
         const isDelivered = tick !== ticks.sent && reached.has(to);
-        if (storedAtMs < (isDelivered ? deliveredSinceMs : undeliveredSinceMs) - slackMs) continue;
+        if (storedAtMs < sinceMs - slackMs) continue;
         // A receipt speaks for only one device of its reader, and for none of the author or of a former member.
         const hasFurtherDevices = readers.some((user) => state.readers(user).length > (user === state.user ? 0 : 1));
         if (isDelivered && !hasFurtherDevices && formerMembers(state, copy).length === 0) continue;
@@ -168,11 +189,12 @@ function announce(state, copies, restoredAtMs) {
  */
 function mark({ updates }, { own, isDoubted }, repeated) {
     let hasMarked = false;
-    for (const { id, atMs, tick, loss, mayMark, wasDoubted } of own.values()) {
+    for (const message of own.values()) {
+        const { id, atMs, wasDoubted } = message;
         if (id === undefined) continue;
         if (repeated.has(id)) {
             updates.push({ type: "progress", id, fields: { isDoubted: wasDoubted || isDoubted(atMs) } });
-        } else if (mayMark && tick === ticks.sent && !loss && isDoubted(atMs)) {
+        } else if (hasOneTick(message) && isDoubted(atMs)) {
             updates.push({ type: "progress", id, fields: { loss: { reason: "restored", readers: [] } } });
             hasMarked = true;
         }

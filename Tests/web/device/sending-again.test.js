@@ -3,6 +3,7 @@
 import { noteBlock } from "../../../Sources/Web/device/blocks.js";
 import { addReaders } from "../../../Sources/Web/device/copies.js";
 import { forget } from "../../../Sources/Web/device/repair.js";
+import { day } from "../../../Sources/Web/device/state.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { followRestore } from "../../../Sources/Web/session/restores.js";
 import { password } from "../person.js";
@@ -12,13 +13,14 @@ import { logIn, rest, scenario, signUp, tell, until } from "./world.js";
 /**
  * @param {import("../person.js").Person} person It is killed as soon as it has heard of the restore.
  * @param {any[]} entries Its history.
+ * @param {Parameters<typeof followRestore>[2]} time
  */
-async function restore(person, entries = []) {
+async function restore(person, entries = [], time = { backupAtMs: 1, restoredAtMs: 2 }) {
     await rest(person);
     const history = { async *everyEntry() { yield* entries; }, chats: async () => [] };
     await person.connection.ask(async (device) => {
         device.state.link.isOnline = false;
-        await followRestore(device, history, { backupAtMs: 1, restoredAtMs: 2 }, false);
+        await followRestore(device, history, time, false);
     });
     await person.close();
     await rest(await person.start());
@@ -77,6 +79,43 @@ scenario("sending again: the author hears once of a former member, also after tw
     await tell(alice, group, "later", bob);
     same(alice.events.filter((event) => event === "readerLeft").length, 1);
 }, { hasFaults: true });
+
+scenario("sending again: a rewind also repeats what has two ticks, if they leave somebody out", async () => {
+    const [alice, bob, carol] = await signUp("alice", "bob", "carol");
+    const { group } = await alice.commands.createGroup("hens", [bob.name, carol.name]);
+    await tell(alice, group, "early", bob);
+    await alice.commands.removeMember(group, carol.name);
+    await rest(alice);
+    const own = { author: alice.name, chat: group, tick: ticks.delivered, type: "text", atMs: Date.now() };
+    const entries = alice.device.state.copies.all.map(({ id, message }) => ({ ...own, id, message }));
+    await restore(alice, entries, { backupAtMs: own.atMs - 31 * day, restoredAtMs: own.atMs });
+    await tell(alice, group, "later", bob);
+    same(alice.events.filter((event) => event === "readerLeft").length, 1);
+});
+
+scenario("sending again: only a device that may have missed a lost time doubts earlier messages", async () => {
+    const [alice] = await signUp("alice");
+    const early = { author: alice.name, chat: "bob", tick: ticks.sent, type: "text", id: 1, message: "a", atMs: day };
+    const heard = { author: "bob", chat: "bob", type: "text", message: "b", atMs: 50 * day };
+    /** @param {number} backupAtMs @param {number} generation @param {object[]} later */
+    const follow = async (backupAtMs, generation, ...later) => {
+        await alice.commands.knowRestore();
+        const count = alice.updates.length;
+        await restore(alice, [early, ...later], { backupAtMs, restoredAtMs: 60 * day + 1, generation });
+        const updates = alice.updates.slice(count);
+        same(updates.filter(({ type }) => type === "doubt").map(({ chat }) => chat), ["bob"]);
+        if (updates.some(({ fields }) => fields?.loss)) return "marked";
+        return alice.device.state.self.isRestoreNew ? "told" : "nothing";
+    };
+    same(await follow(40 * day, 1), "nothing");
+    same(await follow(40 * day, 2), "marked");
+    same(await follow(40 * day, 2, heard), "nothing");
+    same(await follow(55 * day, 2, heard), "told");
+    // A rewind, and two regions that are gone.
+    same(await follow(30 * day + 1, 1), "marked");
+    same(await follow(0, 1), "nothing");
+    same(await follow(0, 2), "marked");
+});
 
 scenario("sending again: a reader refuses only what was sent during a block", async () => {
     const [alice, bob] = await signUp("alice", "bob");

@@ -38,6 +38,15 @@ package struct DeletedReaders {
         history.effects.hasDoubts = true
     }
 
+    /// An account that the nodes have lost sends no receipt. So this asks about all people who owe one.
+    func doubtAwaited() throws {
+        let sql: String = """
+            SELECT conversation, max(time) FROM message
+            WHERE \(Self.isAwaited) AND conversation <> author AND conversation NOT LIKE '~%' GROUP BY conversation
+            """
+        for row in try history.rows(sql) { try doubt(row[0], at: row[1]) }
+    }
+
     /// Whether the account that had the name at this time is known to be deleted.
     func isDeleted(_ reader: String, at time: Int64) throws -> Bool {
         try history.value(Int64.self, named: "deletedUpTo \(reader)").map { time <= $0 } ?? false
@@ -53,7 +62,10 @@ package struct DeletedReaders {
             }
         guard let upTo, try !isDeleted(reader, at: upTo) else { return }
         try history.setValue(upTo, named: "deletedUpTo \(reader)")
-        let sql = Self.lost(.dropped) + " AND conversation = ? AND time <= ? ORDER BY id"
+        let sql: String = """
+            SELECT id FROM message WHERE conversation = ? AND time <= ? AND sentOn IS NOT NULL
+            AND (\(Self.isAwaited) OR \(Self.hasLoss(.dropped))) ORDER BY id
+            """
         for id in try history.numbers(sql, [reader, upTo]) { try history.settle(id) }
     }
 
@@ -69,13 +81,20 @@ package struct DeletedReaders {
         try history.value(Doubt.self, named: "doubt \(reader)")
     }
 
+    private static let isAwaited: String = "(status = \(Resends.sent) OR \(hasLoss(.restored)))"
+
+    /// The condition for a message with this loss.
+    static func hasLoss(_ reason: RoostClient.Message.Loss.Reason) -> String {
+        #"(status = \#(Resends.failed) AND instr(loss, '"reason":"\#(reason.rawValue)"'))"#
+    }
+
     /// The query for the messages with this loss. The conversations are named so that the index finds them. An imported
     /// message has no stream, so its mark cannot be derived again.
     private static func lost(_ reason: RoostClient.Message.Loss.Reason) -> String {
         """
         SELECT id, conversation, time FROM message
         WHERE conversation IN (SELECT id FROM conversation) AND status IS NOT NULL AND sentOn IS NOT NULL
-        AND status = \(RoostClient.Message.Status.failed.rawValue) AND instr(loss, '"reason":"\(reason.rawValue)"')
+        AND \(hasLoss(reason))
         """
     }
 }

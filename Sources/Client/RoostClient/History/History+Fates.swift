@@ -23,6 +23,11 @@ extension History {
         // What was lost for another reason has not expired since.
         if row["status"] as Int == Message.Status.failed.rawValue { fate.hasExpired = false }
         let shown = [Fate.Tick.delivered, .read].first { Message.Status($0).rawValue == row["status"] as Int }
+        if shown == nil, fate.receipts == .sent,
+            try DeletedReaders(self).isDeleted(row["conversation"], at: row["time"])
+        {
+            (fate.dropped, fate.isAccountDeleted) = ([row["conversation"] as String], true)
+        }
         let mark = fate.mark(after: shown ?? .sent)
         if mark == .tick(.sent), let loss = row["loss"] as Data?, try loss == Resends.storedLoss { return }
         guard try show(mark, on: id) else { return }

@@ -32,22 +32,21 @@ struct Resends {
     init(_ history: History) { self.history = history }
 
     /// Chooses what goes again, and marks the other messages of the `doubted` time that have one tick.
-    func choose(
-        from kept: [KeptMessage], undeliveredSince: Int64, deliveredSince: Int64, doubted: ClosedRange<Int64>
-    ) throws -> Choice {
+    func choose(from kept: [KeptMessage], doubted: ClosedRange<Int64>) throws -> Choice {
         var choice: Choice = Choice()
         // A change has no tick. It has arrived if a later message has.
         var reached: Set<Address> = []
         for message in kept.reversed() where !message.content.isControl {
             let row: Row? = try row(message.id)
-            let status: Message.Status? = row.flatMap { Message.Status(rawValue: $0["status"] ?? -1) }
+            var status: Message.Status? = row.flatMap { Message.Status(rawValue: $0["status"] ?? -1) }
+            // A restore can bring the account back.
+            if row?["lacksReader"] as Bool? == true { status = .sent }
             // The person may have written a failed message again.
             if status == .failed || status == .expired { continue }
             if status == .delivered || status == .read { reached.insert(message.to) }
             let isDelivered: Bool = status != .sent && reached.contains(message.to)
             let time: Int64 = Int64(remote: message.storedAt)
-            guard time >= (isDelivered ? deliveredSince : undeliveredSince) - Resends.slack,
-                !isDelivered || message.hasUncountedReaders
+            guard time >= doubted.lowerBound - Resends.slack, !isDelivered || message.hasUncountedReaders
             else { continue }
             let isRepeatable: Bool = try isRepeatable(message)
             if isRepeatable {
@@ -89,8 +88,19 @@ struct Resends {
     }
 
     private func row(_ hash: MessageID) throws -> Row? {
-        try history.rows("SELECT status, time FROM message WHERE hash = ? AND author = ?", [hash.data, history.user])
-            .first
+        let sql: String = """
+            SELECT status, time, \(DeletedReaders.hasLoss(.accountDeleted)) AS lacksReader FROM message
+            WHERE hash = ? AND author = ?
+            """
+        return try history.rows(sql, [hash.data, history.user]).first
+    }
+
+    func hasOneTick(before time: Int64) throws -> Bool {
+        let sql: String = """
+            SELECT id FROM message WHERE status = ? AND isLocal AND time < ? AND text IS NOT NULL
+            AND conversation <> author LIMIT 1
+            """
+        return try !history.numbers(sql, [Resends.sent, time]).isEmpty
     }
 
     // MARK: The mark

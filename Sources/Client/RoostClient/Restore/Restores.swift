@@ -11,10 +11,12 @@ struct Restores {
         let start: Int64
         let end: Int64
         let generation: Int
+        /// The time whose messages this device has sent again or marked; `nil` for none.
+        var doubted: ClosedRange<Int64>?
 
         var isRewind: Bool { start < end && (end - start).isMultiple(of: Restores.day) }
-        /// A rewind knows no start, and loses little. So it doubts only the time for which copies are kept.
-        var doubted: ClosedRange<Int64> { (isRewind ? max(start, end - 14 * Restores.day) : start)...end }
+        /// Its `end` is no time.
+        var isOfGoneRegion: Bool { start == 0 }
 
         init(_ time: LostTime) {
             end = Int64(remote: time.restoredAt)
@@ -69,7 +71,8 @@ struct Restores {
                 [History.groupOrigin, Resends.sent, Resends.failed, own.start, own.end])
             machine?.repeatReads()
             let changedAt: Int64 = try history.value(Int64.self, named: Restores.changeName) ?? .max
-            hasLost = hasLost || own.isRewind || changedAt >= own.start
+            let since: Int64 = try known.first { $0.end == own.end }?.doubted?.lowerBound ?? own.start
+            hasLost = hasLost || own.isRewind || changedAt >= since
             if !hasLost { history.emit(.notice(.databaseRestored)) }
         }
         if hasLost { try history.tell(.databaseRestored) }
@@ -77,25 +80,44 @@ struct Restores {
 
     /// The machine has given up sending a message again.
     func giveUp(_ hash: MessageID) throws {
-        for time in try known { try Resends(history).mark(hash, within: time.doubted) }
+        for time in try known.compactMap(\.doubted) { try Resends(history).mark(hash, within: time) }
     }
 
     /// Returns whether something may be lost for good.
     private func sendAgain(after named: [Known], _ machine: inout DeviceMachine?) throws -> Bool {
         let known: [Known] = try known
         let ends: [Int64] = [0, try lostTime?.upperBound ?? 0] + known.map(\.end)
-        let new: [Known] = named.prefix(Restores.knownMax).filter { !ends.contains($0.end) }
+        let new: [Known] = try named.prefix(Restores.knownMax).filter { !ends.contains($0.end) }.map(judged)
         guard !new.isEmpty else { return false }
         try history.setValue(Array((known + new).suffix(Restores.knownMax)), named: Restores.knownName)
         var hasLost: Bool = false
         for time in new {
-            let hasMissedOne: Bool = time.generation > (known.map(\.generation).max() ?? 0) + 1
+            guard let doubted = time.doubted else { continue }
             let choice: Resends.Choice = try Resends(history).choose(
-                from: machine?.encryption.keptMessages ?? [], undeliveredSince: hasMissedOne ? 0 : time.start,
-                deliveredSince: time.isRewind ? .max : time.start, doubted: time.doubted)
-            machine?.sendAgain(choice.messages, behind: choice.turns(restoredAt: time.end))
-            hasLost = hasLost || choice.hasLost
+                from: machine?.encryption.keptMessages ?? [], doubted: doubted)
+            machine?.sendAgain(choice.messages, behind: choice.turns(restoredAt: doubted.upperBound))
+            let isGuess: Bool = doubted.lowerBound != time.start
+            hasLost =
+                try hasLost || choice.hasLost || isGuess && Resends(history).hasOneTick(before: doubted.lowerBound)
         }
+        try DeletedReaders(history).doubtAwaited()
         return hasLost
+    }
+
+    /// A lost time hides the earlier ones of its region. This device has heard of those before its latest message.
+    private func judged(_ time: Known) throws -> Known {
+        if time.isOfGoneRegion, time.generation <= 1 { return time }
+        let sql: String = """
+            SELECT time FROM message WHERE hash IS NOT NULL AND (NOT isLocal OR status BETWEEN ? AND ?)
+            ORDER BY time DESC LIMIT 1
+            """
+        let latest: Int64? = try history.numbers(sql, [Resends.sent, RoostClient.Message.Status.read.rawValue]).first
+        let end: Int64 = time.isOfGoneRegion ? max(try history.nodeTime, latest ?? 0) : time.end
+        let heardUpTo: Int64 = min(latest ?? end, end)
+        let isGuess: Bool = time.isRewind || time.isOfGoneRegion || time.generation > 1 && heardUpTo < time.start
+        var time: Known = time
+        // Without a known start, it doubts the time for which it kept copies.
+        time.doubted = (isGuess ? heardUpTo - 14 * Restores.day : time.start)...end
+        return time
     }
 }

@@ -154,8 +154,21 @@ extension RingTable {
     /// Whether a region of an older ring was unlinked, or replaced by a restored one.
     func hasRetiredRegion(since old: RingTable) -> Bool { !Set(old.activeRegions).isSubset(of: activeRegions) }
 
-    /// The latest restore or rewind of each region.
-    var lostTimes: [LostTime] {
+    /// The latest restore or rewind of each region, and an entry for each region that is gone.
+    var lostTimes: [LostTime] { latestLostTimes + goneRegions }
+
+    /// Their times went with their rings. So an entry has no start, and its end only tells it from the others.
+    private var goneRegions: [LostTime] {
+        let all: [Region] = regions
+        return all.compactMap { region in
+            guard region.isRetired, all.last(where: { $0.origin == region.origin })?.id == region.id else { return nil }
+            return LostTime(
+                backupAt: 0, restoredAt: WallTime(clamping: (region.id.low & 0xFFFF_FFFF) + 1),
+                generation: region.id == region.origin ? 1 : 2)
+        }
+    }
+
+    private var latestLostTimes: [LostTime] {
         (hasRegions ? regionSlots.map(\.restoration) : [restoration]).compactMap { restoration in
             guard let restoration, !restoration.isUnderWay else { return nil }
             return LostTime(
