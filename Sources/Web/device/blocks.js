@@ -1,35 +1,45 @@
 import { noteOf } from "../encryption/body.js";
+import { write } from "./drafts.js";
 import { minute } from "./state.js";
 
-// When this device has blocked whom. Senders do not know that, so after a restore they repeat what the nodes dropped.
+// When the account has blocked whom. Senders do not know that, so after a restore they repeat what the nodes dropped.
+// For each time, the latest entry up to then decides. So devices can join their lists in any order.
 
 /** @typedef {import("./state.js").State} State */
 
-const blocksMax = 256;
+/** @param {State} state @param {string} user */
+const lastBlock = (state, user, atMs = Infinity) =>
+    state.self.blocks?.filter((block) => block.user === user && block.startMs <= atMs).at(-1);
 
-/** @param {State} state @param {string} user @returns {import("./state.js").Block[]} Oldest first. */
-const blocksOf = (state, user) => (state.self.blocks ?? []).filter((block) => block.user === user);
+/** @param {State} state @param {import("./state.js").Block[]} more It keeps as many as fit into one message. */
+export function addBlocks(state, more) {
+    const all = new Map([...state.self.blocks ?? [], ...more].map((one) => [`${one.user} ${one.startMs}`, one]));
+    state.changeSelf({ blocks: [...all.values()].sort((a, b) => Number(a.startMs) - Number(b.startMs)).slice(-200) });
+}
+
+/** @param {State} state Its other devices get the list. */
+export function tellBlocks(state) {
+    const blocks = state.self.blocks?.map(({ user, startMs, endMs }) =>
+        ({ user, startMs: BigInt(startMs), endMs: endMs && BigInt(endMs) }));
+    if (blocks) write(state, state.user, { type: "blocks", blocks });
+}
 
 /** @param {State} state @param {string} user @param {boolean} isBlocked @param {number} atMs */
 export function noteBlock(state, user, isBlocked, atMs) {
-    const last = blocksOf(state, user).at(-1);
-    const open = last?.endMs ? undefined : last;
-    // An end without a known start counts for nothing: there may have been no block.
-    if (!open && !isBlocked) return;
-    const startMs = open?.startMs ?? atMs;
-    const blocks = (state.self.blocks ?? []).filter((block) => block !== open);
-    state.changeSelf({ blocks: [...blocks, { user, startMs, endMs: isBlocked ? undefined : atMs }].slice(-blocksMax) });
+    // Another device's clock may be ahead.
+    const startMs = Math.max(Math.floor(atMs), Number(lastBlock(state, user)?.startMs ?? 0) + 1);
+    addBlocks(state, [{ user, startMs, endMs: isBlocked ? undefined : startMs }]);
 }
 
 /**
- * A message shows that another device has ended a block, unless it was on its way at the start.
+ * A message shows the end of a block of which no device has told, unless it was on its way at the start.
  *
  * @param {State} state
  * @param {import("./state.js").Place} place
  */
 export function noteArrival(state, { author, atMs }) {
-    const last = blocksOf(state, author).at(-1);
-    if (last && !last.endMs && atMs > last.startMs + minute) noteBlock(state, author, false, atMs);
+    const last = lastBlock(state, author);
+    if (last && !last.endMs && atMs - minute > last.startMs) noteBlock(state, author, false, atMs);
 }
 
 /**
@@ -38,6 +48,7 @@ export function noteArrival(state, { author, atMs }) {
  * @param {State} state
  * @param {import("./state.js").Incoming} incoming
  */
-export const wasBlocked = (state, { place, body }) =>
-    blocksOf(state, place.author)
-        .some(({ startMs, endMs = Infinity }) => startMs <= noteOf(body) && noteOf(body) < endMs);
+export function wasBlocked(state, { place, body }) {
+    const last = lastBlock(state, place.author, noteOf(body));
+    return !!last && noteOf(body) < (last.endMs ?? Infinity);
+}

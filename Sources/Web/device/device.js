@@ -213,6 +213,7 @@ export class Device {
 
     /** @param {number} nodesMs */
     #setClock(nodesMs) {
+        if (!this.state.self.linkedByMs) this.state.changeSelf({ linkedByMs: nodesMs });
         const clockMs = nodesMs - this.state.nowMs;
         if (Math.abs(clockMs - this.state.self.clockMs) > minute) this.state.changeSelf({ clockMs });
     }

@@ -2,6 +2,7 @@ import { fromBase64, isSame, toBase64 } from "../encryption/bytes.js";
 import { emptyChain, headAfterAdding, isSameDevice, makeEntry } from "../encryption/chain.js";
 import { linkAnswer } from "../encryption/linking.js";
 import { createPrekey, isPrekeyDue } from "../encryption/prekey.js";
+import { tellBlocks } from "./blocks.js";
 import { copyLifetimeMs } from "./copies.js";
 import { write } from "./drafts.js";
 import { fetchKeys, fetchLater } from "./fetching.js";
@@ -82,6 +83,7 @@ export async function checkOwnChain(state) {
 export function tellOfDevices(state, added) {
     state.changeSelf({ newDevices: [...state.self.newDevices, ...added] });
     if (added.length > 0) state.updates.push({ type: "newcomer", chat: state.user, tells: true });
+    if (added.length > 0) tellBlocks(state);
     const recent = state.people.entries.filter(([, { talkedAtMs = 0 }]) => state.nowMs < talkedAtMs + copyLifetimeMs);
     for (const user of new Set([state.user, ...recent.map(([name]) => name)])) {
         const only = state.readers(user).filter(({ device }) => !added.includes(`${device}`));

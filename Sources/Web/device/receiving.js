@@ -3,7 +3,7 @@ import { toBase64 } from "../encryption/bytes.js";
 import { openMessage } from "../encryption/message.js";
 import { states } from "../encryption/report.js";
 import { placeOf } from "../history/entry.js";
-import { noteArrival, wasBlocked } from "./blocks.js";
+import { addBlocks, noteArrival, wasBlocked } from "./blocks.js";
 import { write } from "./drafts.js";
 import { fetchGroup, fetchKeys, outdate } from "./fetching.js";
 import { takeLostIdentities } from "./going-back.js";
@@ -38,6 +38,8 @@ export async function receive(state, frame) {
     const incoming = incomingOf(state, frame);
     const { place } = incoming;
     takeReport(state, incoming);
+    // The own clock may be fast. The linking device writes to this one at once.
+    if (place.chat === state.user && !state.self.linkedByMs) state.changeSelf({ linkedByMs: place.atMs });
     const held = state.held.all.map((waiting) => waiting.incoming);
     const isBehind = !state.isListed || held.some((other) => queueOf(other) === queueOf(incoming));
     if (!isBehind && !asksFirst(state, incoming)) return open(state, incoming);
@@ -189,7 +191,8 @@ export async function apply(state, { place, device, kind, to }, content, message
     const writer = { user: place.author, device };
     // The thief of a removed device must not decide whom this one trusts.
     const isOwn = writer.user === state.user && (await state.chain(state.user)).devices.has(device);
-    if (content.type === "second turn") content.startMs = (state.self.unlistedAtMs ?? -Infinity) + state.self.clockMs;
+    const { unlistedAtMs = -Infinity, linkedByMs = Infinity, clockMs } = state.self;
+    if (content.type === "second turn") content.startMs = Math.min(unlistedAtMs + clockMs, linkedByMs);
     // The history sees every type, because it may have a line that waits for the message.
     if (kind !== "CONTROL" || content.type !== "unknown") state.show(place, content, message);
     if (content.type === "group keys") {
@@ -198,6 +201,7 @@ export async function apply(state, { place, device, kind, to }, content, message
     }
     if (content.type === "verified" && isOwn) takeVerified(state, content.people);
     if (content.type === "lost identities" && isOwn) takeLostIdentities(state, content.people);
+    if (content.type === "blocks" && isOwn) addBlocks(state, content.blocks);
     if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);
     const repaired = content.type === "resent" && takeResent(state, writer.user, content);
     if (repaired) await apply(state, repaired.incoming, repaired.content, repaired.message);

@@ -83,7 +83,7 @@ export async function sealDrafts(state, isPaused, post) {
         state.drafts.change(draft.id, { posted: { message, readers, leftOut }, seed });
         state.updates.push({ type: "progress", id: draft.id, fields: { message } });
         post(draft, {
-            body: isGroup(draft.to) ? sealed.body : withNote(sealed.body, state.copies.get(draft.id)?.storedAtMs),
+            body: isGroup(draft.to) ? sealed.body : withNote(sealed.body, state.copies.get(draft.id)?.notedAtMs),
             seen: { own: (await state.chain(state.user)).entries.length, other: sealed.other },
             ...(isControl(content.type) ? { kind: "CONTROL" } : {}), ...(lifetimeS ? { lifetimeS } : {}),
         });

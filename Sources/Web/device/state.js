@@ -48,9 +48,10 @@ export const inParts = (items, size) =>
  * A sent message, for readers who could not decrypt it. `readers` are the accounts that may ask for it.
  * `leftOut` are the members whose keys could not be fetched. They get it without asking.
  * `storedAtMs` is the nodes' time of its latest `sent`. Release 0.7 kept neither that nor the seed.
+ * `notedAtMs` is that of the first, if it goes again and a block may have dropped it.
  *
  * @typedef {{ id: number, to: string, message: string, readers: string[], json: Uint8Array, atMs: number,
- *     seed?: Seed, storedAtMs?: number, latecomers?: string[], leftOut?: string[] }} Copy
+ *     seed?: Seed, storedAtMs?: number, notedAtMs?: number, latecomers?: string[], leftOut?: string[] }} Copy
  */
 
 /**
@@ -109,7 +110,7 @@ export const inParts = (items, size) =>
 
 /** @typedef {import("../encryption/sender-key.js").SenderKey & { group: string, id: string }} GroupKey */
 
-/** @typedef {{ user: string, startMs: number, endMs?: number }} Block By the nodes' clock. */
+/** @typedef {{ user: string, startMs: number | bigint, endMs?: number | bigint }} Block By the nodes' clock. */
 
 /**
  * This device's place in its account.
@@ -120,6 +121,7 @@ export const inParts = (items, size) =>
  * @property {{ code: string, endsAtMs: number, answer?: Uint8Array }} [linking]
  * @property {Uint8Array} [recovered] The identity that a recovery code has shown to be genuine.
  * @property {number} [unlistedAtMs] When it last connected before it was linked, by its own clock.
+ * @property {number} [linkedByMs] The nodes' time of its first `sent`, or of the first message of its account to itself.
  * @property {string[]} newDevices Devices of the account that the person has not looked at.
  * @property {{ group: string, version: number, hash: Uint8Array }[]} lists Confirmed by other devices of the account.
  * @property {number[]} [lostMs] The time from the server's last restored backup to its restore.
@@ -127,7 +129,7 @@ export const inParts = (items, size) =>
  * @property {number} [lostSinceMs] The start of that loss.
  * @property {{ restoredAtMs: number, generation?: number }[]} [restores] Those of any region that it has followed.
  * @property {number} [changedAtMs] When this device last changed the account, its devices or its groups.
- * @property {Block[]} [blocks] Those that this device has begun.
+ * @property {Block[]} [blocks] Those of the account, oldest first. One without a length only ends others.
  * @property {boolean} [knowsGroups] It has asked which groups the account was in before.
  * @property {number} clockMs How far the nodes' clock is ahead of this one.
  */

@@ -153,6 +153,9 @@ export class Messages {
      * @param {Message} message
      */
     async #noteEarlier({ chat, author, content: { messages, startMs, restoredAtMs } }) {
+        // Most marks have served by then, because the copies follow their list.
+        const marks = IDBKeyRange.bound("< ", "<!");
+        if (await result(this.#payloads.count(marks)) >= 10_000) this.#payloads.delete(marks);
         let hasReached = author === this.#user;
         for (const { id, sentAtMs, delivered } of messages) {
             const key = `${chat} ${toBase64(id)} ${author}`;

@@ -115,6 +115,8 @@ export class Commands {
         await this.#do((state) => {
             state.changeSelf({ newDevices: state.self.newDevices.filter((other) => other !== link.device) });
             const contents = [...groupKeys, ...verifiedMarks(state), ...lostIdentities(state)];
+            // Its first message tells the new device the nodes' time.
+            if (contents.length === 0) writeToNew(state, device, { type: "answer" });
             for (const content of contents) writeToNew(state, device, content);
         });
         const answer = toBase64(await linkAnswer(code, /** @type {Uint8Array} */ (head)));

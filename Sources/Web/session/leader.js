@@ -1,5 +1,5 @@
 import { Refusal } from "../api/api.js";
-import { noteBlock } from "../device/blocks.js";
+import { noteBlock, tellBlocks } from "../device/blocks.js";
 import { Device } from "../device/device.js";
 import { forget } from "../device/repair.js";
 import { addToReport, readLimits } from "../device/reports.js";
@@ -158,7 +158,9 @@ export async function lead({ account, database, api, node, share, term, socket, 
                     const changedAtMs = state.nowMs + state.self.clockMs;
                     const [resource, user] = command.path.split("/");
                     state.changeSelf({ changedAtMs });
-                    if (resource === "blocks") noteBlock(state, user, command.method === "PUT", changedAtMs);
+                    if (resource !== "blocks") return;
+                    noteBlock(state, user, command.method === "PUT", changedAtMs);
+                    tellBlocks(state);
                 });
             }
             if (command.hurry) connection.hurry();

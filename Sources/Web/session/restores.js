@@ -1,3 +1,4 @@
+import { tellBlocks } from "../device/blocks.js";
 import { copyLifetimeMs, formerMembers } from "../device/copies.js";
 import { write } from "../device/drafts.js";
 import { endSessions } from "../device/own-keys.js";
@@ -45,6 +46,7 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
     const { copies, hasLost } = choose(state, past, hasMissedOne ? 0 : backupAtMs, isRewind ? Infinity : backupAtMs);
     sendAgain(device, copies);
     announce(state, copies, restoredAtMs);
+    tellBlocks(state);
     const hasMarked = mark(state, past, new Set(copies.map(({ id }) => id)));
     state.changeSelf({ restores: [...restores, { restoredAtMs, generation }].slice(-knownMax) });
     if (hasLost || hasMarked || (isOwn && (isRewind || changedAtMs >= backupAtMs))) {
@@ -121,13 +123,18 @@ function isLate({ user: from, nowMs, self }, past, { type, about }) {
  * Puts copies back among the drafts. Their old ids place them before all that was written later.
  *
  * @param {Device} device
- * @param {Copy[]} copies
+ * @param {Chosen[]} copies
  */
 function sendAgain({ state, session }, copies) {
     const { drafts } = state;
     // Any sender key may be lost too.
     endSessions(state);
-    for (const { id, to, json, seed } of copies) drafts.set(id, { id, to, json, seed, turn: "again" });
+    for (const { id, to, json, seed, isDelivered, storedAtMs, notedAtMs = storedAtMs } of copies) {
+        drafts.set(id, { id, to, json, seed, turn: "again" });
+        // Two ticks show that no block has dropped a text or a file. A change only borrows those of a later message.
+        const hasArrived = isDelivered && ["text", "file"].includes(readContent(json).type);
+        state.copies.change(id, { notedAtMs: hasArrived ? undefined : notedAtMs });
+    }
     const recipients = new Set(drafts.all.flatMap(({ to, turn }) => (turn === "again" ? to : [])));
     for (const to of recipients) session.dropStreams(to);
     for (const { id, to, posted, only, isForgotten, turn = "unconfirmed" } of drafts.all) {

@@ -4,6 +4,7 @@ import contextlib
 import json
 import pathlib
 import shutil
+import sqlite3
 import tempfile
 import types
 
@@ -46,6 +47,11 @@ class Service(contextlib.ExitStack):
 
     def operate(self, *arguments):
         return run(self.roost, *arguments, "--data", data_of(self.nodes[0]))
+
+    def execute(self, device, sql, *values):
+        [path] = (self.folder / device).rglob("roost.sqlite")
+        with contextlib.closing(sqlite3.connect(path)) as database, database:
+            return database.execute(sql, values).fetchall()
 
     def get(self, token, path):
         status, answer = request(self.nodes[-1].url, "GET", path, token, None)

@@ -1,8 +1,7 @@
 """A terminal goes on with the sample of its settings. One that it cannot decode would stop the step that reads it."""
 
-import contextlib
+import base64
 import json
-import sqlite3
 
 from harness import build
 from harness.operating import run
@@ -12,12 +11,6 @@ from released.samples.terminal import Terminal
 from .service import Service
 
 SAMPLE = build.ROOT / "Tests/released/records/settings"
-
-
-def execute(service, sql, *values):
-    [path] = (service.folder / "ada").rglob("roost.sqlite")
-    with contextlib.closing(sqlite3.connect(path)) as database, database:
-        return database.execute(sql, values).fetchall()
 
 
 def test_stored_settings_open(own_network, roost, port):
@@ -34,9 +27,16 @@ def test_stored_settings_open(own_network, roost, port):
         hens = ada.see(r"/join (\S+) ")[1]
         bob.see("Before")
         ada.leave()
+        bob.write("ada", "Skipped")
+        bob.write("ada", "Shown")
+        bob.has("ada", "Shown", "✓")
+        bob.leave()
+        [[skipped]] = service.execute("bob", "SELECT hash FROM message WHERE text = ?", b"Skipped")
+        bob = Terminal(service, "bob")
         for name, value in sample.items():
             key = f"reach {hens}" if name.startswith("reach ") else name
-            execute(service, "INSERT OR REPLACE INTO setting VALUES (?, ?)", key, value.encode())
+            key = key.replace("+G/9uJcbYHZnwEWQadaZXw==", base64.b64encode(skipped).decode())
+            service.execute("ada", "INSERT OR REPLACE INTO setting VALUES (?, ?)", key, value.encode())
         run(*service.command("recovery", "status", device="ada"))
 
         service.operate("backup", service.folder / "backup", "--pace", 100)
@@ -46,9 +46,11 @@ def test_stored_settings_open(own_network, roost, port):
         ada = Terminal(service, "ada")
         ada.write(hens, "Afterwards")
         ada.has(hens, "Afterwards", "✓✓")
+        ada.has("bob", "Shown")
+        assert "Skipped" not in str(ada.history("bob"))
         ada.enter("/block bob")
         ada.leave()
-        [[blocks]] = execute(service, "SELECT json FROM setting WHERE name = 'blocks'")
+        [[blocks]] = service.execute("ada", "SELECT json FROM setting WHERE name = 'blocks'")
         assert json.loads(blocks)[:-1] == json.loads(sample["blocks"])
-        [[times]] = execute(service, "SELECT json FROM setting WHERE name = 'lostTimes'")
+        [[times]] = service.execute("ada", "SELECT json FROM setting WHERE name = 'lostTimes'")
         assert json.loads(times)[:-1] == json.loads(sample["lostTimes"])

@@ -1,13 +1,14 @@
 // A device hears that the server may have lost its messages.
 
-import { noteBlock } from "../../../Sources/Web/device/blocks.js";
+import { noteBlock, tellBlocks } from "../../../Sources/Web/device/blocks.js";
 import { addReaders } from "../../../Sources/Web/device/copies.js";
+import { write } from "../../../Sources/Web/device/drafts.js";
 import { forget } from "../../../Sources/Web/device/repair.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { followRestore } from "../../../Sources/Web/session/restores.js";
 import { password } from "../person.js";
 import { same } from "../suite.js";
-import { logIn, rest, scenario, signUp, tell, until } from "./world.js";
+import { link, logIn, rest, scenario, signUp, tell, until } from "./world.js";
 
 /**
  * @param {import("../person.js").Person} person It is killed as soon as it has heard of the restore.
@@ -85,7 +86,7 @@ scenario("sending again: a reader refuses only what was sent during a block", as
     const [, during, after] = alice.device.state.copies.all;
     await bob.connection.ask(({ state }) => {
         // This ends no block.
-        noteBlock(state, alice.name, false, Number(during.storedAtMs));
+        noteBlock(state, alice.name, false, Number(during.storedAtMs) - 1);
         noteBlock(state, alice.name, true, Number(during.storedAtMs));
         noteBlock(state, alice.name, false, Number(after.storedAtMs));
     });
@@ -93,6 +94,47 @@ scenario("sending again: a reader refuses only what was sent during a block", as
     await tell(alice, bob.name, "later", bob);
     same(bob.texts.slice(3), ["before", "after", "later"]);
     await until("she is told", () => alice.updates.some(({ ids }) => ids?.includes(during.message)));
+});
+
+scenario("sending again: all devices of an account know its blocks, and nobody else adds one", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await bob.connection.ask(({ state }) => noteBlock(state, alice.name, true, 1));
+    const laptop = await link(bob);
+    await until("the new device knows", () => laptop.device.state.self.blocks?.length === 1);
+    await laptop.connection.ask(({ state }) => {
+        noteBlock(state, alice.name, false, Date.now() + 3_600_000);
+        tellBlocks(state);
+    });
+    await until("the first one knows", () => bob.device.state.self.blocks?.length === 2);
+    const blocks = [{ user: alice.name, startMs: 2n, endMs: 2n }];
+    await alice.connection.ask(({ state }) => write(state, bob.name, { type: "blocks", blocks }));
+    for (const text of ["delivered", "dropped"]) await tell(alice, bob.name, text, bob, laptop);
+    await restore(alice, [{ author: alice.name, message: bob.got("text")[0].message, tick: ticks.delivered }]);
+    await tell(alice, bob.name, "later", bob, laptop);
+    for (const reader of [bob, laptop]) same(reader.texts.slice(2), ["delivered", "later"]);
+});
+
+scenario("sending again: a fast clock does not move the time of linking", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    const laptop = await link(bob);
+    await until("it knows the nodes' time", () => laptop.device.state.self.linkedByMs);
+    await laptop.connection.ask(({ state }) => state.changeSelf({ unlistedAtMs: Date.now() + 3_600_000 }));
+    await tell(alice, bob.name, "afterwards", laptop);
+    await restore(alice);
+    await until("the list has come", () => laptop.got("second turn").length > 0);
+    const { startMs, messages } = laptop.got("second turn")[0].content;
+    same(0 < startMs && startMs <= messages[0].sentAtMs, true);
+});
+
+scenario("sending again: the list is a control message, which release 0.7 passes over", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await tell(alice, bob.name, "text", bob);
+    /** @type {string[]} */
+    const kinds = [];
+    bob.forgeFrame = ({ message }) => void (message && kinds.push(message.kind ?? ""));
+    await restore(alice);
+    await until("it has come again", () => bob.texts.length === 2);
+    same([bob.got("second turn").length, kinds.filter((kind) => kind !== "CONTROL")], [1, [""]]);
 });
 
 scenario("sending again: a copy does not wait for the agreement to another identity", async () => {

@@ -1,6 +1,7 @@
 // Conversations in the browser's database. Node has none, so this runs only in browsers.
 
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
+import { states } from "../../../Sources/Web/encryption/report.js";
 import { answerFileRequest } from "../../../Sources/Web/files/requests.js";
 import { Database, DatabaseClosed } from "../../../Sources/Web/history/database.js";
 import { openDatabase } from "../../../Sources/Web/history/schema.js";
@@ -69,6 +70,25 @@ if (typeof document !== "undefined") {
             ...[1, 2, 3, 4, 6, 7, 8, 11].map((n) => received(n)),
         ]);
         same(await texts(database), [3, 8, 4, 6, 7, 11].map((n) => `message ${n}`));
+    }));
+
+    test("stored marks of copies open, and have a limit", () => withDatabase(async (database) => {
+        const sample = await (await fetch(new URL("../../released/records/browser-history", import.meta.url))).json();
+        const store = (/** @type {[string, unknown][]} */ marks) => database.change(async (_, transaction) => {
+            for (const [key, value] of marks) transaction.objectStore("payloads").put(value, key);
+        });
+        const turn = received(99, { type: "second turn", startMs: 0, restoredAtMs: 0n, messages: [] });
+        await store(Object.entries(sample.payloads));
+        await save(database, [turn, received(1), own(2, {})]);
+        const [entry] = await database.entries("jonas");
+        await database.change(async ({ store }) => void await store.put({ ...entry, ...sample.entry }));
+        const ids = [entry.message];
+        await save(database, [{ type: "report", chat: "jonas", reader: "jonas", state: states.lost, ids }]);
+        same((await database.entries("jonas")).map(({ text, loss }) => [text, !!loss]), [["message 2", false]]);
+
+        await store(Array.from({ length: 9999 }, (_, n) => [`< ${n}`, true]));
+        await save(database, [turn, received(1)]);
+        same(await texts(database), ["message 2", "message 1"]);
     }));
 
     test("an interrupted step frees the database, and is saved once afterwards", () => withDatabase(async (database) => {

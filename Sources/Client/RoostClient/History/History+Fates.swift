@@ -108,7 +108,9 @@ extension History {
             if report["wasLost"] as Bool { fate.wasGivenUp = true }
             if (report["upTo"] as Int64? ?? 0) >= (row["id"] as Int64) { fate.newIdentities.insert(reader) }
         }
-        if row["sentOn"] as String? == Resends.deliveredBefore { (fate.dropped, fate.reports) = ([], [:]) }
+        if row["sentOn"] as String? == Resends.deliveredBefore {
+            (fate.dropped, fate.reports) = ([], fate.reports.mapValues { _ in .opened })
+        }
         return fate
     }
 

@@ -28,6 +28,7 @@ extension History {
         case .lifetime(let seconds): try setLifetime(seconds, in: arrival.conversation, changedAt: arrival.time)
         case .text where hash.isOfUnencrypted: break
         case .secondTurn(let turn): return try EarlierMessages(self).receive(turn, arrival)
+        case .blocks(let times): return try PastBlocks(self).add(times)
         case .lifetimes(let lifetimes): return try receive(lifetimes, arrival)
         case .text(_, let marks), .file(_, let marks):
             // A message without a lifetime proves nothing: its author may not know of the change either.
@@ -154,7 +155,7 @@ extension Content {
     /// Whether it is a control message that the history takes.
     var isControlOfHistory: Bool {
         switch self {
-        case .lifetimes, .secondTurn: true
+        case .lifetimes, .secondTurn, .blocks: true
         default: false
         }
     }

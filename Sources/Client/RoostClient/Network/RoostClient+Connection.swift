@@ -50,9 +50,7 @@ extension RoostClient {
             let input = link.take()
             if network.link === link, !input.frames.isEmpty {
                 backgroundStep { step in
-                    for case .welcome(let welcome) in input.frames {
-                        try Restores(step.history).receive(welcome, &machine)
-                    }
+                    try Restores(step.history).receive(input.frames, &machine)
                     for frame in input.frames { machine?.received(frame, now: now) }
                 }
             }

@@ -2,12 +2,16 @@ import Foundation
 import GRDB
 import RoostCore
 import RoostEncryption
+import RoostFrames
 
 /// Messages that the account had got before this device was linked. It does not show them when they are sent again.
 ///
 /// They are not in the table `payload`: a chat backup may still bring them, and only their author may name them.
 struct EarlierMessages {
     private static let startName: String = "unlistedAt"
+    private static let limitName: String = "linkedBy"
+    /// With this many marks, all are forgotten. Most have served by then, because the copies follow their list.
+    private static let marksMax: Int64 = 10_000
 
     private let history: History
 
@@ -16,13 +20,35 @@ struct EarlierMessages {
     /// The device connects, and is not linked yet. It does not know the nodes' clock.
     func noteStart() throws { try history.setValue(history.now, named: EarlierMessages.startName) }
 
+    /// The own clock may be fast. The linking device writes to this one at once, and that message has the nodes' time.
+    /// After a recovery, this one writes first.
+    func limitStart(by frames: [ServerFrame]) throws {
+        guard let time = frames.lazy.compactMap(timeOfOwnMessage).first,
+            try history.value(Int64.self, named: EarlierMessages.limitName) == nil
+        else { return }
+        try history.setValue(Int64(remote: time), named: EarlierMessages.limitName)
+    }
+
+    private func timeOfOwnMessage(_ frame: ServerFrame) -> WallTime? {
+        switch frame {
+        case .message(let message) where !message.key.isCopy && message.from.user?.text == history.user: message.sentAt
+        case .sent(_, _, _, let time) where time > 0: time
+        default: nil
+        }
+    }
+
     func contains(_ hash: MessageID, _ arrival: Arrival) throws -> Bool {
         try history.value(Bool.self, named: name(hash, arrival)) != nil
     }
 
     func receive(_ turn: SecondTurn, _ arrival: Arrival) throws {
         guard let local = try history.value(Int64.self, named: EarlierMessages.startName) else { return }
-        let start: Int64 = try local + history.nodeTime - history.now
+        let limit: Int64 = try history.value(Int64.self, named: EarlierMessages.limitName) ?? .max
+        let start: Int64 = try min(limit, local + history.nodeTime - history.now)
+        let marks: String = "FROM setting WHERE name GLOB 'earlier *'"
+        if try history.numbers("SELECT count(*) \(marks)").first ?? 0 >= EarlierMessages.marksMax {
+            try history.run("DELETE \(marks)")
+        }
         var hasReached: Bool = arrival.author == history.user
         for message in turn.messages {
             if try isKnown(message.id, arrival) {

@@ -1,16 +1,9 @@
 import GRDB
-import RoostCore
+import RoostEncryption
 
-/// When this device has blocked whom. Senders do not know that, so after a restore they repeat what the nodes dropped.
+/// Keeps the times of the account's blocks, and tells them to its other devices. The nodes keep none.
 struct PastBlocks {
-    private struct Block: Codable {
-        let user: String
-        let start: Int64
-        var end: Int64?
-    }
-
     private static let name: String = "blocks"
-    private static let countMax: Int = 256
     /// Messages that were on their way still arrive after the start of a block.
     private static let slack: Int64 = 60_000
 
@@ -18,37 +11,33 @@ struct PastBlocks {
 
     init(_ history: History) { self.history = history }
 
-    /// Oldest first. Another device may have ended a block: a later message shows that.
-    private func all() throws -> [Block] {
-        let sql: String = "SELECT time FROM message WHERE conversation = ?1 AND author = ?1 AND time > ?2"
-        return try (history.value([Block].self, named: PastBlocks.name) ?? []).map { block in
-            guard block.end == nil else { return block }
-            let end: Int64? = try history.numbers(
-                sql + " AND hash IS NOT NULL ORDER BY id LIMIT 1", [block.user, block.start + PastBlocks.slack]
-            ).first
-            return Block(user: block.user, start: block.start, end: end)
+    /// A later message shows the end of a block of which no device has told.
+    func times() throws -> BlockTimes {
+        let sql: String = """
+            SELECT time FROM message WHERE conversation = ?1 AND author = ?1 AND time > ?2 + ?3 AND hash IS NOT NULL
+            ORDER BY id LIMIT 1
+            """
+        var times: BlockTimes = BlockTimes(try history.value([BlockTimes.Entry].self, named: PastBlocks.name) ?? [])
+        for block in times.entries where block.end == nil {
+            guard block == times.entries.last(where: { $0.user == block.user }),
+                let end = try history.numbers(sql, [block.user, Int64(clamping: block.start), PastBlocks.slack]).first
+            else { continue }
+            times = times.noting(block.user, isBlocked: false, at: UInt64(clamping: end))
         }
+        return times
     }
 
-    /// An end without a known start counts for nothing: there may have been no block.
     func note(_ user: String, isBlocked: Bool) throws {
-        var blocks: [Block] = try all()
-        let now: Int64 = try history.nodeTime
-        let last: Int? = blocks.lastIndex { $0.user == user }
-        if let last, blocks[last].end == nil {
-            if !isBlocked { blocks[last].end = now }
-        } else if isBlocked {
-            blocks.append(Block(user: user, start: now, end: nil))
-        }
-        try history.setValue(Array(blocks.suffix(PastBlocks.countMax)), named: PastBlocks.name)
+        try add(times().noting(user, isBlocked: isBlocked, at: UInt64(clamping: history.nodeTime)))
+        try tellOwnDevices()
     }
 
-    /// By the nodes' clock.
-    func times() throws -> [String: [Range<WallTime>]] {
-        try all().reduce(into: [:]) { times, block in
-            let start: WallTime = WallTime(clamping: UInt64(clamping: block.start))
-            let end: WallTime = WallTime(clamping: UInt64(clamping: block.end ?? .max))
-            times[block.user, default: []].append(start..<max(start, end))
-        }
+    func add(_ more: BlockTimes) throws {
+        try history.setValue(BlockTimes(times().entries + more.entries).entries, named: PastBlocks.name)
+    }
+
+    func tellOwnDevices() throws {
+        let times: BlockTimes = try times()
+        if !times.entries.isEmpty { try history.write(.blocks(times), to: history.user) }
     }
 }

@@ -53,8 +53,13 @@ struct Restores {
         machine?.blockedTimes = try PastBlocks(history).times()
     }
 
-    /// Call it before the machine gets the frame.
-    func receive(_ welcome: ServerFrame.Welcome, _ machine: inout DeviceMachine?) throws {
+    /// Call it before the machine gets the frames.
+    func receive(_ frames: [ServerFrame], _ machine: inout DeviceMachine?) throws {
+        for case .welcome(let welcome) in frames { try receive(welcome, &machine) }
+        try EarlierMessages(history).limitStart(by: frames)
+    }
+
+    private func receive(_ welcome: ServerFrame.Welcome, _ machine: inout DeviceMachine?) throws {
         if machine?.encryption.isListed == false { try EarlierMessages(history).noteStart() }
         let own: Known = Known(LostTime(backupAt: welcome.backupAt, restoredAt: welcome.restoredAt, generation: 1))
         // Nodes of release 0.7 name only the own home.
@@ -87,6 +92,7 @@ struct Restores {
         let new: [Known] = named.prefix(Restores.knownMax).filter { !ends.contains($0.end) }
         guard !new.isEmpty else { return false }
         try history.setValue(Array((known + new).suffix(Restores.knownMax)), named: Restores.knownName)
+        try PastBlocks(history).tellOwnDevices()
         var hasLost: Bool = false
         for time in new {
             let hasMissedOne: Bool = time.generation > (known.map(\.generation).max() ?? 0) + 1

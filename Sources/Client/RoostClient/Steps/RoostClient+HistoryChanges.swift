@@ -104,7 +104,9 @@ extension RoostClient {
         case .membersDiffer(let group, let user): try tell(.membersDiffer(group: group.text, user: user.text))
         case .deviceAdded(let device):
             try tell(.deviceAdded(device.rawValue))
-            if machine?.encryption.isListed == true { try step.history.tellOwnDevicesLifetimes() }
+            guard machine?.encryption.isListed == true else { return }
+            try step.history.tellOwnDevicesLifetimes()
+            try PastBlocks(step.history).tellOwnDevices()
         case .restoredFromBackup: try tell(.databaseRestored)
         case .chainNotRestored(let reason): try tell(.devicesNotRestored(reason: reason))
         case .mustBeLinked: deviceChanges.needsLink = true

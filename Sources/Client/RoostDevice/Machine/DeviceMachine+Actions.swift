@@ -45,7 +45,12 @@ extension DeviceMachine {
                 step.history.append(.refused(draft, .notAMember, text: "you are not in this group"))
             case .undeliverable(let draft, let to):
                 step.history.append(.refused(draft, .unknownUser, text: "no account named \(to)"))
-            case .show(let message): step.history.append(.show(message, isRead: isSeen(message.place)))
+            case .show(let message):
+                // Copies can follow in the same step.
+                if case .blocks(let told) = message.content {
+                    blockedTimes = BlockTimes(blockedTimes.entries + told.entries)
+                }
+                step.history.append(.show(message, isRead: isSeen(message.place)))
             case .waiting(let place, let id): step.history.append(.waiting(place, id))
             case .waitedForLink(let place, let id): if !isSeen(place) { step.history.append(.waiting(place, id)) }
             case .lost(let place, let id):

@@ -14,7 +14,7 @@ extension DeviceMachine {
     public mutating func compose(_ content: Content, to address: Address, now: Time) throws(Refused) -> DraftID? {
         advance(to: now)
         // A new device of a blocked person cannot ask for what it cannot read.
-        if let user = address.user, blockedTimes[user.text]?.last?.upperBound == .highest { refreshKeys(of: user) }
+        if let user = address.user, blockedTimes.contains(user.text, at: .max) { refreshKeys(of: user) }
         guard let draft = try encryption.compose(content, to: address, now: wall, random: &random) else { return nil }
         perform(draft.actions)
         return draft.id

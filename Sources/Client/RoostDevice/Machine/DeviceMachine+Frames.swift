@@ -159,7 +159,7 @@ extension DeviceMachine {
     /// Whether a message comes again after a restore, and the nodes had dropped it for a block.
     func wasBlocked(_ incoming: Incoming) -> Bool {
         guard !incoming.place.to.isGroup, let time = NoteSlot.time(in: incoming.body) else { return false }
-        return blockedTimes[incoming.place.from.text]?.contains { $0.contains(time) } == true
+        return blockedTimes.contains(incoming.place.from.text, at: time.milliseconds)
     }
 
     private mutating func takeEvent(_ message: ServerFrame.Message) {

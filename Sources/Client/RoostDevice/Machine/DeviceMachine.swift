@@ -25,8 +25,8 @@ public struct DeviceMachine: Sendable {
     public internal(set) var encryption: EncryptedSession
     /// Whether messages without encryption are shown. It is not saved with the records.
     public var showsUnencrypted = false
-    /// When people were blocked, by name. It is not saved with the records.
-    public var blockedTimes: [String: [Range<WallTime>]] = [:]
+    /// When people were blocked. It is not saved with the records.
+    public var blockedTimes: BlockTimes = BlockTimes()
     var session: ClientSession
     var random: any Randomness & Sendable
     var step = DeviceStep()

@@ -132,6 +132,7 @@ struct PersonState: Equatable, Sendable {
     var forks: ChainForks = ChainForks()
 
     var isVerified: Bool { verifiedIdentity != nil }
+    var hasNewKeys: Bool { keysChangedAt > 0 }
     var hasNewIdentity: Bool { newIdentity != nil }
     var awaitsAgreement: Bool { hasNewIdentity || history.hasGoneBack }
     /// Whether an identity or a chain waits for the user.

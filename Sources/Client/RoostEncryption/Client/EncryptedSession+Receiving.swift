@@ -110,6 +110,7 @@ extension EncryptedSession {
         switch content {
         case .answer: break
         case .unknown where incoming.isControl: break
+        case .blocks where incoming.writer.user != user || keys.ownChain.keys(of: incoming.writer.device) == nil: break
         case .verified(let marks): takeVerifiedMarks(marks, from: incoming.writer)
         case .lostIdentities(let lost): takeLostIdentities(lost, from: incoming.writer)
         case .groupKeys(let groupKeys):
@@ -117,7 +118,7 @@ extension EncryptedSession {
         case .resend(let ids): resend(ids, to: incoming.writer, in: nil, now: now)
         case .resent(let id, let json, let to): replace(id, json, to: to, from: incoming.place.from, in: nil, now: now)
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .lifetimes, .erasure, .fileRequest, .fileAnswer,
-            .latestRequest, .latestAnswer, .secondTurn, .unknown:
+            .latestRequest, .latestAnswer, .secondTurn, .blocks, .unknown:
             output.transaction.append(.show(Message(id: id, place: incoming.place, content: content)))
             noteTalk(incoming.place, now: now)
         }

@@ -62,6 +62,7 @@ extension EncryptedSession {
         _ messages: Set<MessageID>, behind turns: [SecondTurn] = []
     ) -> (recipients: Set<Address>, actions: [Action]) {
         keys.retireSendingKeys()
+        copies.setNotes(for: turns)
         drafts = copies.merging(messages, into: drafts + copies.drafts(for: turns) { takeID() })
         let recipients: Set<Address> = Set(drafts.filter { $0.turn == .again }.map(\.to))
         for index in drafts.indices where recipients.contains(drafts[index].to) {

@@ -152,7 +152,7 @@ extension EncryptedSession {
             if draft.isComposed { drafts[index].seed = sealed.seed }
             drafts[index].posted = Draft.Posted(message: sealed.id, readers: [other, user].map(Reader.anyDevice))
             changes.insert(.draft(draft.id))
-            let body: [UInt8] = NoteSlot.adding(copies.copy(for: draft)?.source?.storedAt, to: sealed.body)
+            let body: [UInt8] = NoteSlot.adding(copies.copy(for: draft)?.source?.notedAt, to: sealed.body)
             let post: Post = Post(
                 id: draft.id, message: sealed.id, to: draft.to, body: body, isControl: draft.isControl,
                 lifetimeSeconds: draft.lifetimeSeconds, seenOwn: sealed.view.own, seenOther: sealed.view.other)

@@ -12,6 +12,8 @@ struct SentCopy: Equatable, Sendable {
         var latecomers: [Reader] = []
         /// The members whose keys could not be fetched. They get it without asking.
         var leftOut: [UserName] = []
+        /// When it was first `sent`, if it goes again and a block may have dropped it.
+        var notedAt: WallTime?
     }
 
     /// How long copies are kept.
@@ -68,9 +70,12 @@ struct SentCopies: Equatable, Sendable {
 
     private(set) var all: [SentCopy]
     private var changed: [MessageID] = []
+    /// The messages of which a member was left out.
+    private var incomplete: Set<MessageID>
 
     init(_ copies: [SentCopy] = []) {
         all = copies.sorted { ($0.sentAt, $0.source?.draft ?? 0) < ($1.sentAt, $1.source?.draft ?? 0) }
+        incomplete = Set(copies.filter { $0.source?.leftOut.isEmpty == false }.map(\.message))
     }
 
     mutating func takeChanges() -> [SessionRecord] { exchange(&changed, with: []).map(SessionRecord.copy) }
@@ -84,6 +89,7 @@ struct SentCopies: Equatable, Sendable {
                 all[index].source?.storedAt = storedAt
                 let earlier: [UserName] = all[index].source?.leftOut ?? []
                 all[index].source?.leftOut = Set(earlier + posted.leftOut).sorted()
+                noteLeftOut(at: index)
             }
             return
         }
@@ -95,13 +101,20 @@ struct SentCopies: Equatable, Sendable {
                         draft: draft.id, seed: $0, storedAt: storedAt, latecomers: posted.latecomers,
                         leftOut: posted.leftOut)
                 }))
+        noteLeftOut(at: all.count - 1)
     }
 
     /// Returns the id of the message's draft.
     mutating func remove(_ message: MessageID) -> EncryptedSession.DraftID? {
         guard let index = all.firstIndex(where: { $0.message == message }) else { return nil }
-        changed.append(message)
-        return all.remove(at: index).source?.draft
+        return remove(at: index).source?.draft
+    }
+
+    @discardableResult
+    private mutating func remove(at index: Int) -> SentCopy {
+        changed.append(all[index].message)
+        incomplete.remove(all[index].message)
+        return all.remove(at: index)
     }
 
     /// Spares those that are being sent again.
@@ -111,7 +124,7 @@ struct SentCopies: Equatable, Sendable {
         guard count > 0 else { return }
         let spared: Set<EncryptedSession.DraftID?> = Set(drafts.lazy.filter { $0.turn == .again }.map(\.id))
         for index in (0..<count).reversed() where !spared.contains(all[index].source?.draft) {
-            changed.append(all.remove(at: index).message)
+            remove(at: index)
         }
     }
 
@@ -141,6 +154,7 @@ struct SentCopies: Equatable, Sendable {
 
     /// Each such member, with the latest draft that it lacks. Forgets those who have gone or have a new identity.
     mutating func leftOut(_ keys: KeyStore) -> [UserName: EncryptedSession.DraftID] {
+        guard !incomplete.isEmpty else { return [:] }
         var latest: [UserName: EncryptedSession.DraftID] = [:]
         for index in all.indices where all[index].source?.leftOut.isEmpty == false {
             let members: [UserName] = keys.members(of: all[index].to)?.members ?? []
@@ -171,7 +185,13 @@ struct SentCopies: Equatable, Sendable {
         guard !taken.isEmpty else { return [] }
         all[index].source?.leftOut.removeAll(where: taken.contains)
         changed.append(all[index].message)
+        noteLeftOut(at: index)
         return taken
+    }
+
+    private mutating func noteLeftOut(at index: Int) {
+        incomplete.remove(all[index].message)
+        if all[index].source?.leftOut.isEmpty == false { incomplete.insert(all[index].message) }
     }
 
     // MARK: Sending again
@@ -184,6 +204,19 @@ struct SentCopies: Equatable, Sendable {
                     hasUncountedReaders: copy.readers.contains { keys[$0.user].chain.readers.count > 1 }
                         || !copy.formerMembers(keys).isEmpty)
             }
+        }
+    }
+
+    /// Two ticks show that no block has dropped a text or a file. A change only borrows those of a later message.
+    mutating func setNotes(for turns: [SecondTurn]) {
+        let isDelivered: [MessageID: Bool] = turns.flatMap(\.messages).reduce(into: [:]) { $0[$1.id] = $1.isDelivered }
+        for (index, copy) in all.enumerated() where !copy.to.isGroup {
+            guard let source = copy.source, let isDelivered = isDelivered[copy.message] else { continue }
+            switch (Content(copy.content.bytes), isDelivered) {
+            case (.text, true), (.file, true): all[index].source?.notedAt = nil
+            default: all[index].source?.notedAt = source.notedAt ?? source.storedAt
+            }
+            changed.append(copy.message)
         }
     }
 

@@ -39,7 +39,7 @@ private struct ContentFields: Codable {
         case type, text, about, forwarded, lifetimeS, id, ids, key, size, name, mediaType, preview, durationMs, waveform
         case keys, lists, people, content, gone, to, chats, chat, changedAtMs, note
         case group, user, device, chain, n, `public`, version, hash, beforeMs
-        case restoredAtMs, messages, sentAtMs, delivered
+        case restoredAtMs, messages, sentAtMs, delivered, blocks, startMs, endMs
     }
 
     private enum Kind: String, Encodable {
@@ -51,6 +51,7 @@ private struct ContentFields: Codable {
         case latestRequest = "latest request"
         case latestAnswer = "latest answer"
         case secondTurn = "second turn"
+        case blocks
     }
 
     init(content: Content) {
@@ -101,6 +102,7 @@ private struct ContentFields: Codable {
                     SecondTurn(
                         restoredAtMs: try fields.long(.restoredAtMs),
                         messages: try fields.list([TurnFields].self, .messages).map(\.entry)))
+            case .blocks: .blocks(BlockTimes(try fields.list([BlockFields].self, .blocks).map(\.entry)))
             case .verified: .verified(try fields.list([VerifiedPerson].self, .people))
             case .lostIdentities: .lostIdentities(try fields.list([VerifiedPerson].self, .people))
             case .groupKeys: .groupKeys(try GroupKeys(fields))
@@ -161,6 +163,9 @@ private struct ContentFields: Codable {
             try write(.secondTurn)
             try fields.encode(String(turn.restoredAtMs), forKey: .restoredAtMs)
             try fields.encode(turn.messages.map(TurnFields.init), forKey: .messages)
+        case .blocks(let times):
+            try write(.blocks)
+            try fields.encode(times.entries.map(BlockFields.init), forKey: .blocks)
         case .verified(let people):
             try write(.verified)
             try fields.encode(people, forKey: .people)
@@ -317,6 +322,26 @@ private struct TurnFields: Codable {
         try fields.encode(Data(entry.id.bytes), forKey: .id)
         try fields.encode(String(entry.sentAtMs), forKey: .sentAtMs)
         try fields.encode(entry.isDelivered, forKey: .delivered)
+    }
+}
+
+private struct BlockFields: Codable {
+    let entry: BlockTimes.Entry
+
+    init(entry: BlockTimes.Entry) { self.entry = entry }
+
+    init(from decoder: any Decoder) throws {
+        let fields: FieldReading = try decoder.container(keyedBy: ContentFields.Field.self)
+        entry = BlockTimes.Entry(
+            user: try fields.require(UserName(try fields.decode(String.self, forKey: .user)), .user).text,
+            start: try fields.long(.startMs), end: fields.contains(.endMs) ? try fields.long(.endMs) : nil)
+    }
+
+    func encode(to encoder: any Encoder) throws {
+        var fields: FieldWriting = encoder.container(keyedBy: ContentFields.Field.self)
+        try fields.encode(entry.user, forKey: .user)
+        try fields.encode(String(entry.start), forKey: .startMs)
+        try fields.encodeIfPresent(entry.end.map { String($0) }, forKey: .endMs)
     }
 }
 

@@ -44,6 +44,8 @@ public enum Content: Equatable, Sendable {
     case latestAnswer(MessageID)
     /// After a restore: names the messages that follow for the second time.
     case secondTurn(SecondTurn)
+    /// For the other devices of this account: when it has blocked whom.
+    case blocks(BlockTimes)
     /// Made by a newer app, or invalid.
     case unknown
 
@@ -85,7 +87,7 @@ public enum Content: Equatable, Sendable {
     public var isControl: Bool {
         switch self {
         case .answer, .groupKeys, .verified, .lifetimes, .fileRequest, .fileAnswer, .resend, .resent: true
-        case .latestRequest, .latestAnswer, .lostIdentities, .secondTurn: true
+        case .latestRequest, .latestAnswer, .lostIdentities, .secondTurn, .blocks: true
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .unknown: false
         }
     }
@@ -94,6 +96,7 @@ public enum Content: Equatable, Sendable {
     var isForWholeGroup: Bool {
         switch self {
         case .erasure, .groupKeys, .verified, .lostIdentities, .resend, .resent, .latestRequest, .latestAnswer: false
+        case .blocks: false
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .unknown: true
         case .answer, .lifetimes, .fileRequest, .fileAnswer, .secondTurn: true
         }

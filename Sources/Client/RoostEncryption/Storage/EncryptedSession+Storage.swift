@@ -100,6 +100,7 @@ extension SentCopy: StoredValue {
         source = Source(draft: try reader.readUInt64(), seed: try reader.read(), storedAt: try reader.readWallTime())
         if reader.left > 0 { source?.latecomers = try reader.readList() }
         if reader.left > 0 { source?.leftOut = try reader.readList() }
+        if reader.left > 0 { source?.notedAt = try reader.readWallTime() }
     }
 
     func write(to writer: inout ByteWriter) {
@@ -112,7 +113,12 @@ extension SentCopy: StoredValue {
         writer.writeFixed(source.draft)
         writer.write(source.seed)
         writer.writeNumber(source.storedAt)
-        writer.write(latecomers: source.latecomers, leftOut: source.leftOut)
+        guard let notedAt = source.notedAt else {
+            return writer.write(latecomers: source.latecomers, leftOut: source.leftOut)
+        }
+        writer.writeList(source.latecomers)
+        writer.writeList(source.leftOut)
+        writer.writeNumber(notedAt)
     }
 }
 

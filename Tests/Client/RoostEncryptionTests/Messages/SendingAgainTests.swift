@@ -57,6 +57,23 @@ import Testing
         try server.wait(seconds: 1)
         let contents = bob.actions.compactMap { if case .show(let shown) = $0 { shown.content } else { nil } }
         #expect(contents == [.secondTurn(turns[0]), .text("lost")])
+        // Release 0.7 passes over an unknown type only in a control message.
+        #expect(contents.map(\.isControl) == [true, false])
+    }
+
+    @Test func `only the own account tells of blocks`() throws {
+        let blocks = Content.blocks(BlockTimes().noting("carol", isBlocked: true, at: 1))
+        #expect(Content(try blocks.json()) == blocks)
+        try server.send(blocks, from: alice, to: Address(bob.user))
+        try server.send(.text("next"), from: alice, to: Address(bob.user))
+        let contents = bob.actions.compactMap { if case .show(let shown) = $0 { shown.content } else { nil } }
+        #expect(contents == [.text("next")])
+    }
+
+    @Test func `a device with a slower clock ends a block`() {
+        let begun = BlockTimes().noting("bob", isBlocked: true, at: 10)
+        let joined = BlockTimes(begun.noting("bob", isBlocked: false, at: 5).entries + begun.entries)
+        #expect([9, 10, 20].map { joined.contains("bob", at: $0) } == [false, true, false])
     }
 
     @Test func `it gives up a number that the nodes have refused`() throws {
@@ -138,8 +155,10 @@ import Testing
         #expect(session.repeatCount == 1 && session.keptMessages.contains { $0.content == .text("lost") })
     }
 
-    @Test(arguments: ["copy-with-latecomer", "draft-with-latecomer", "copy-with-left-out", "draft-with-left-out"])
-    func `the first formats with latecomers and with members who were left out are read`(name: String) throws {
+    @Test(arguments: [
+        "copy-with-latecomer", "draft-with-latecomer", "copy-with-left-out", "draft-with-left-out", "copy-with-note",
+    ])
+    func `the first formats with latecomers, members who were left out and a note are read`(name: String) throws {
         let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
         let sample = Array(try Data(contentsOf: tests.appending(path: "released/records/\(name)")))
         let isCopy = name.hasPrefix("copy")

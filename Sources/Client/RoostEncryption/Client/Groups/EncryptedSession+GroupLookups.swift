@@ -10,8 +10,6 @@ extension EncryptedSession {
         changePerson(member) { $0.keysChangedAt = id }
     }
 
-    func hasNewKeys(_ member: UserName) -> Bool { people[member]?.keysChangedAt ?? 0 > 0 }
-
     /// Fetches a member's keys once for a draft or an item. Returns whether the answer is still missing.
     mutating func awaitKeys(of member: UserName, for id: UInt64) -> Bool {
         let lookup = link.groups.chains[member] ?? GroupLookups.Lookup()
@@ -33,7 +31,7 @@ extension EncryptedSession {
     mutating func keysArrived(of member: UserName) {
         guard let asked = link.groups.chains[member]?.asked else { return }
         link.groups.chains[member]?.answered = asked
-        if hasNewKeys(member), people[member]?.keysChangedAt ?? 0 < asked {
+        if let person = people[member], person.hasNewKeys, person.keysChangedAt < asked {
             changePerson(member) { $0.keysChangedAt = 0 }
             if let claim = link.groups.claims.removeValue(forKey: member),
                 claim.length > keys[member].chain.entries.count

@@ -10,7 +10,7 @@ struct MemberKeys {
     /// The members whose chains or prekeys must be fetched for a draft.
     func lacking(_ members: [UserName], for draft: Draft) -> [UserName] {
         members.filter { (member: UserName) -> Bool in
-            if people[member]?.keysChangedAt ?? 0 > 0 { return true }
+            if people[member]?.hasNewKeys == true { return true }
             let chain: DeviceChain = keys[member].chain
             guard !chain.entries.isEmpty else { return link.refetchAt[member] == nil || isSilent(member) }
             return chain.readers.contains { device in

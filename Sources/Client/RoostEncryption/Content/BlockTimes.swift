@@ -1,0 +1,37 @@
+import RoostCore
+
+/// When an account has blocked whom. Senders do not know that, so after a restore they repeat what the nodes dropped.
+///
+/// For each time, the latest entry up to then decides. So devices can join their lists in any order.
+public struct BlockTimes: Equatable, Sendable {
+    /// A block, in milliseconds by the nodes' clock. One without a length only ends others.
+    public struct Entry: Codable, Hashable, Sendable {
+        /// The blocked person.
+        public let user: String
+        /// Its first moment.
+        public let start: UInt64
+        /// The first moment after it, if this entry knows it.
+        public let end: UInt64?
+    }
+
+    /// The latest that fit into one message, oldest first.
+    public let entries: [Entry]
+
+    /// Sorts the entries, and drops repeated ones.
+    public init(_ entries: [Entry] = []) {
+        self.entries = Set(entries).sorted { ($0.start, $0.end ?? 0, $0.user) < ($1.start, $1.end ?? 0, $1.user) }
+            .suffix(Content.listMax)
+    }
+
+    /// Adds a start or an end. It follows the known ones, even if another device's clock is ahead.
+    public func noting(_ user: String, isBlocked: Bool, at time: UInt64) -> BlockTimes {
+        let last: UInt64 = entries.last { $0.user == user }?.start ?? 0
+        let start: UInt64 = max(time, last &+ 1)
+        return BlockTimes(entries + [Entry(user: user, start: start, end: isBlocked ? nil : start)])
+    }
+
+    /// Whether a person was blocked at a time.
+    public func contains(_ user: String, at time: UInt64) -> Bool {
+        entries.last { $0.user == user && $0.start <= time }.map { $0.end.map { time < $0 } ?? true } ?? false
+    }
+}

@@ -1,0 +1,135 @@
+"""Ada sends again to Bob, who has two devices.
+
+The variable TESTED_READER can name an earlier release for his laptop in the last test.
+"""
+
+import os
+import re
+
+import pytest
+
+from harness import build
+from released.samples.stage import PASSWORD
+from released.samples.terminal import Terminal
+
+from .service import Service
+
+
+@pytest.fixture
+def service(own_network, roost, port):
+    with Service(roost, roost, port) as service:
+        service.start(1)
+        service.operate("init", "--expect", 1, "--slots", 8)
+        service.wait_until_ready()
+        yield service
+
+
+def meet(service, release=None):
+    login = "--password", PASSWORD, "--node", service.nodes[0].url
+    ada, bob = (Terminal(service, name, "--register", *login) for name in ("ada", "bob"))
+    for terminal in ada, bob:
+        terminal.see("connected to")
+    write(bob, "ada", "Hello", ada)
+    service.client = release or service.roost
+    laptop = Terminal(service, "bob-laptop", *login)
+    service.client = service.roost
+    bob.enter(laptop.see("/add-device .*")[0])
+    laptop.see("this device is linked")
+    write(bob, "bob", "Linked", laptop)
+    return ada, bob, laptop
+
+
+def write(author, chat, text, *readers):
+    author.write(chat, text)
+    author.has(chat, text, "✓")
+    for reader in readers:
+        reader.see(text)
+
+
+def save(service):
+    service.operate("backup", service.folder / "backup", "--pace", 100)
+
+
+def restore(service):
+    service.start(1)
+    service.operate("restore", service.folder / "backup", "--expect", 1, "--slots", 8)
+    service.wait_until_ready()
+
+
+@pytest.mark.parametrize("is_away", [False, True])
+def test_both_refuse_what_a_block_has_dropped(service, is_away):
+    ada, bob, laptop = meet(service)
+    save(service)
+    if is_away:
+        laptop.leave()
+    bob.enter("/block ada")
+    write(ada, "bob", "Dropped")
+    if is_away:
+        bob.enter("/unblock ada")
+        write(bob, "bob", "Ended")
+    else:
+        # A note follows the list of blocks in its stream.
+        write(bob, "bob", "Begun", laptop)
+        laptop.enter("/unblock ada")
+        write(laptop, "bob", "Ended", bob)
+        laptop.leave()
+    bob.leave()
+    write(ada, "bob", "Allowed")
+    ada.leave()
+
+    # The copies of the first restore are lost too.
+    restore(service)
+    ada = Terminal(service, "ada")
+    write(ada, "bob", "Between")
+    ada.leave()
+    restore(service)
+    bob, laptop = Terminal(service, "bob"), Terminal(service, "bob-laptop")
+    bob.see("connected to")
+    write(bob, "bob", "Back", laptop)
+    ada = Terminal(service, "ada")
+    for reader in laptop, bob:
+        reader.has("ada", "Allowed")
+        assert "Dropped" not in reader.printed()
+    ada.has("bob", "Allowed", "✓✓")
+    ada.has("bob", "Dropped", "could not")
+    assert not re.search("Dropped.*✓✓|✓✓.*Dropped|block", ada.printed())
+
+
+def test_a_fast_clock_skips_nothing(service):
+    ada, bob, laptop = meet(service)
+    laptop.leave()
+    service.execute("bob-laptop", "UPDATE setting SET json = CAST(json + 3600000 AS BLOB) WHERE name = 'unlistedAt'")
+    service.execute("bob-laptop", """
+        WITH RECURSIVE numbers(n) AS (SELECT 1 UNION SELECT n + 1 FROM numbers WHERE n < 10000)
+        INSERT INTO setting SELECT 'earlier ' || n, ? FROM numbers""", b"true")
+    save(service)
+    ada.write("bob", "Missed")
+    ada.has("bob", "Missed", "✓✓")
+    for terminal in ada, bob:
+        terminal.leave()
+    restore(service)
+    ada, laptop = Terminal(service, "ada"), Terminal(service, "bob-laptop")
+    write(ada, "bob", "Afterwards", laptop)
+    assert "Missed" in str(laptop.history("ada"))
+    for terminal in ada, laptop:
+        terminal.leave()
+    assert service.execute("bob-laptop", "SELECT name FROM setting WHERE name GLOB 'earlier *'") == []
+    sample = (build.ROOT / "Tests/released/records/sent-on").read_text().strip()
+    assert service.execute("ada", "SELECT sentOn FROM message WHERE text = ?", b"Missed") == [(sample,)]
+
+
+def test_the_lists_of_copies_and_of_blocks_get_no_line(service):
+    ada, bob, laptop = meet(service, os.environ.get("TESTED_READER"))
+    ada.enter("/group hens bob", "/link")
+    hens = ada.see(r"/join (\S+) ")[1]
+    chats = {"bob": "ada", hens: hens}
+    save(service)
+    bob.enter("/block ada", "/unblock ada")
+    write(bob, "bob", "Ended", laptop)
+    for chat in chats:
+        write(ada, chat, f"Once in {chat}", laptop)
+    restore(service)
+    for chat, seen_as in chats.items():
+        write(ada, chat, f"Afterwards in {chat}", laptop)
+        assert str(laptop.history(seen_as)).count("Once") == 1
+    assert not re.search("newer app|not be read|failed decryptions", laptop.enter("/status") + laptop.printed())
