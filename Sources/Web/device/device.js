@@ -90,8 +90,8 @@ export class Device {
     /** Does what is due. */
     async wake() {
         const { state, state: { link, nowMs } } = this;
-        if (!link.isOnline) return;
         await this.tell((session) => session.wake(nowMs));
+        if (!link.isOnline) return;
         const due = [...link.refetchAtMs].flatMap(([name, atMs]) => (nowMs < atMs ? [] : name));
         for (const name of due) link.refetchAtMs.delete(name);
         // A draft asks again by itself. Without one, nobody needs these keys.

@@ -223,3 +223,14 @@ scenario("sending again: a welcome that cannot be prepared leads to the next con
     await tell(bob, alice.name, "hello", await alice.start());
     same(answers, []);
 });
+
+scenario("sending again: a device leaves a node that never welcomes it", async () => {
+    const [alice] = await signUp("alice");
+    const { device } = alice;
+    await alice.connection.close();
+    await device.tell((session) => session.disconnected(1006, ""));
+    await device.tell((session, nowMs) => session.connected(nowMs));
+    device.begin(device.nextDeadlineMs);
+    await device.wake();
+    same(device.state.actions.at(-1)?.type, "abort");
+});
