@@ -39,7 +39,8 @@ extension History {
         let sent = [Int64(Message.Status.sent.rawValue), Int64(remote: max(deliveredUpTo, readUpTo))]
         let delivered = [Int64(Message.Status.delivered.rawValue), Int64(remote: readUpTo)]
         var behind = try [sent, delivered].flatMap { try numbers(sql, stream + StatementArguments($0)) }
-        behind += try numbers(sql + " AND loss = ?", stream + [Resends.failed, sent[1], try Resends.storedLoss])
+        let mayEnd: String = " AND (loss = ? OR \(DeletedReaders.hasLoss(.accountDeleted)))"
+        behind += try numbers(sql + mayEnd, stream + [Resends.failed, sent[1], try Resends.storedLoss])
         for id in behind.sorted() { try settle(id) }
     }
 
