@@ -80,7 +80,7 @@ public struct AccountImport: Sendable {
         guard admission.takesPasswords else {
             throw Denial.badRequest("with oidc-only, people get their accounts at their first login")
         }
-        let end: UInt64 = try LinkSecret.end(after: batch.lifetimeS, daysDefault: 7, daysMax: 30)
+        let end: UInt64 = try LinkSecret.end(after: batch.lifetimeS, daysDefault: 7, daysMax: Admission.resetDaysMax)
         let client = LimitKey.address(context.clientAddress.limitKey)
         let width: Int = batch.users.contains { $0.password != nil } ? Self.hashesAtOnce : Self.rowsMax
         var outcomes: [Outcome] = []
