@@ -203,7 +203,8 @@ export async function apply(state, { place, device, kind, to }, content, message
     if (content.type === "lost identities" && isOwn) takeLostIdentities(state, content.people);
     if (content.type === "blocks" && isOwn) addBlocks(state, content.blocks);
     if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);
-    const repaired = content.type === "resent" && takeResent(state, writer.user, content);
+    const repaired = content.type === "resent" && (isOwn || writer.user !== state.user)
+        && takeResent(state, writer.user, content);
     if (repaired) await apply(state, repaired.incoming, repaired.content, repaired.message);
 }
 

@@ -111,6 +111,8 @@ extension EncryptedSession {
         case .answer: break
         case .unknown where incoming.isControl: break
         case .blocks where incoming.writer.user != user || keys.ownChain.keys(of: incoming.writer.device) == nil: break
+        // Its content would count as that of the device that wrote the unread message.
+        case .resent where incoming.writer.user == user && keys.ownChain.keys(of: incoming.writer.device) == nil: break
         case .verified(let marks): takeVerifiedMarks(marks, from: incoming.writer)
         case .lostIdentities(let lost): takeLostIdentities(lost, from: incoming.writer)
         case .groupKeys(let groupKeys):
