@@ -1,5 +1,6 @@
 import { noteOf } from "../encryption/body.js";
 import { write } from "./drafts.js";
+import { fetchKeys } from "./fetching.js";
 import { minute } from "./state.js";
 
 // When the account has blocked whom. Senders do not know that, so after a restore they repeat what the nodes dropped.
@@ -10,6 +11,23 @@ import { minute } from "./state.js";
 /** @param {State} state @param {string} user */
 const lastBlock = (state, user, atMs = Infinity) =>
     state.self.blocks?.filter((block) => block.user === user && block.startMs <= atMs).at(-1);
+
+/** @param {State} state @param {string} user */
+const blocksNow = (state, user) => !!lastBlock(state, user) && !lastBlock(state, user)?.endMs;
+
+/** @param {State} state @param {any} receipt A blocked reader's ticks wait for its keys, which may show a loss. */
+export function checkReceipt(state, receipt) {
+    const { reader } = receipt;
+    if (!blocksNow(state, reader)) return receipt;
+    state.link.receipts.set(reader, [...state.link.receipts.get(reader) ?? [], receipt].slice(-200));
+    fetchKeys(state, reader);
+    return { ...receipt, deliveredUpTo: 0, readUpTo: 0 };
+}
+
+/** @param {State} state @param {string} chat A person who has lost their devices. A block drops their reports. */
+export function noteLostDevices(state, chat) {
+    if (blocksNow(state, chat)) state.updates.push({ type: "beyondRepair", chat });
+}
 
 /** @param {State} state @param {import("./state.js").Block[]} more It keeps as many as fit into one message. */
 export function addBlocks(state, more) {

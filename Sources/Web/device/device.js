@@ -2,6 +2,7 @@ import { createDevice } from "../encryption/device.js";
 import { withoutOldPrekeys } from "../encryption/prekey.js";
 import { ticks } from "../history/ticks.js";
 import { ClientSession } from "../protocol/client-session.js";
+import { checkReceipt } from "./blocks.js";
 import { forgetOldCopies, incomplete } from "./copies.js";
 import { fetchAll, fetchGroup, fetchKeys } from "./fetching.js";
 import { beginChecks, continueChecks } from "./going-back.js";
@@ -175,7 +176,7 @@ export class Device {
                 const { receipt, groupReceipt, read, error } = action.frame;
                 if (["MAILBOX_FULL", "DISK_FULL"].includes(error?.code)) state.link.full.add(error.to);
                 if (groupReceipt) state.updates.push({ type: "groupReceipt", receipt: groupReceipt });
-                if (receipt) return state.updates.push({ type: "receipt", receipt });
+                if (receipt) return state.updates.push({ type: "receipt", receipt: checkReceipt(state, receipt) });
                 if (read) return state.updates.push({ type: "read", read });
                 break;
             }

@@ -1,10 +1,11 @@
 import { fromBase64, isSame, toBase64 } from "../encryption/bytes.js";
-import { head, isRecoveryCode } from "../encryption/chain.js";
+import { head, isRecoveryCode, signerOf } from "../encryption/chain.js";
 import { withoutRemoved } from "../encryption/contact.js";
 import { readPrekey } from "../encryption/prekey.js";
 import { sha256 } from "../encryption/primitives.js";
 import { Refused } from "../encryption/refused.js";
 import { compareChains } from "../encryption/views.js";
+import { noteLostDevices } from "./blocks.js";
 import { changeReaders } from "./copies.js";
 import { refuseDrafts } from "./drafts.js";
 import { awaitsPrekey, fetchKeys, fetchLater, knownEntries } from "./fetching.js";
@@ -36,6 +37,8 @@ export async function takeFetchedKeys(state, user, { answer, code }) {
     const isFinal = answer ? await takeKeys(state, user, answer) : await lackKeys(state, user, code);
     if (isOld) fetchKeys(state, user);
     if (isOld || !isFinal) return false;
+    for (const receipt of state.link.receipts.get(user) ?? []) state.updates.push({ type: "receipt", receipt });
+    state.link.receipts.delete(user);
     if (state.people.get(user)?.isOutdated) state.people.change(user, { isOutdated: false });
     return true;
 }
@@ -139,6 +142,8 @@ function noteDevices(state, before, chain) {
     const [{ user, entries }, shared] = [before, sharedDevices(before, chain)];
     const added = [...chain.devices.keys()].filter((device) => !shared.includes(device)).map(String);
     if (entries.length > 0) for (const device of added) state.link.times.set(`added ${user} ${device}`, state.nowMs);
+    const signers = chain.entries.slice(entries.length).map(signerOf);
+    if (entries.length > 0 && signers.some(isRecoveryCode)) noteLostDevices(state, user);
     if (user === state.user && state.isListed) tellOfDevices(state, added);
 }
 
@@ -211,6 +216,7 @@ function takeIdentity(state, user, identity) {
     } else if (person?.newIdentity !== identity) {
         const waits = !!(person?.verified || person?.hasGoneBack) || !state.contacts.get(user);
         tellOfIdentity(state, user, waits);
+        noteLostDevices(state, user);
         if (waits) state.people.change(user, { newIdentity: identity });
         else forgetIdentity(state, user);
     }

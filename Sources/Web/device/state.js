@@ -183,6 +183,8 @@ export class Link {
     doubts = /** @type {Map<string, { group: string, from: string, view: View, atMs: number }>} */ (new Map());
     /** The unopened messages that were reported, by the address under which they came. */
     reported = /** @type {Set<string>} */ (new Set());
+    /** The receipts of blocked people, until their keys are fetched. */
+    receipts = /** @type {Map<string, any[]>} */ (new Map());
     /** The latest report in each group, until it comes back. */
     echoes = /** @type {Map<string, { body: string, endMs: number }>} */ (new Map());
     /** What has come from groups since all streams were last acknowledged, in messages of 4 KiB. */

@@ -22,7 +22,7 @@ import { isBarred } from "./writers.js";
  *     { type: "sent", id: number, sentAtMs?: number } | { type: "refused", id: number, code: string } |
  *     { type: "receipt" | "groupReceipt", receipt: any } | { type: "newcomer", chat: string, tells: boolean } |
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
- *     { type: "doubt", chat: string, atMs: number } |
+ *     { type: "doubt", chat: string, atMs: number } | { type: "beyondRepair", chat: string } |
  *     { type: "restored", chat: string, lostMs: number[] } | import("../session/readers.js").Answer |
  *     { type: "started" } |
  *     { type: "read", read: any } | { type: "withdrawn", id: number } | { type: "done", key: number }} Update
@@ -62,6 +62,7 @@ export class Changes {
             case "refused": return this.own.refuse(update.id, update.code);
             case "withdrawn": return this.own.withdraw(update.id);
             case "receipt": return this.#marks.takeReceipt(update.receipt);
+            case "beyondRepair": return this.#marks.giveUpUndelivered(update.chat);
             case "groupReceipt": return this.#marks.takeGroupReceipt(update.receipt);
             case "report": return this.#marks.takeReport(update);
             case "doubt": return this.#marks.doubt(update);

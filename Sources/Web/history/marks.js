@@ -175,6 +175,14 @@ export class Marks {
         for (const [id] of ending.slice(0, -reportsMax)) known.delete(id);
     }
 
+    /** @param {string} chat Stands in for the report that a block drops. */
+    async giveUpUndelivered(chat) {
+        /** @type {Entry[]} */
+        const all = await result(this.#entries.index("chat").getAll(IDBKeyRange.bound([chat, 0], [chat, Infinity])));
+        const ids = all.flatMap(({ tick, loss, message }) => (tick === ticks.sent && !loss && message) || []);
+        await this.takeReport({ chat, reader: chat, state: states.lost, ids });
+    }
+
     /**
      * This device has opened a message. If its account has reported the opposite, the author must be told.
      *

@@ -153,6 +153,19 @@ scenario("sending again: all devices of an account know its blocks, and nobody e
     for (const reader of [bob, laptop]) same(reader.texts.slice(2), ["delivered", "later"]);
 });
 
+scenario("a blocked reader's new identity counts before its receipt", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await bob.close();
+    alice.say(bob.name, "waits");
+    await until("it is sent", () => alice.device.state.copies.size > 0);
+    await alice.api.request("PUT", `blocks/${bob.name}`);
+    await alice.connection.ask(({ state }) => noteBlock(state, bob.name, true, Date.now()));
+    await (await logIn(bob)).commands.newIdentity(password);
+    const told = () => alice.updates.filter(({ type, receipt }) => type === "beyondRepair" || receipt?.deliveredUpTo);
+    await until("she has both", () => told().length > 1);
+    same(told().slice(0, 2).map(({ type }) => type), ["beyondRepair", "receipt"]);
+});
+
 scenario("sending again: a fast clock does not move the time of linking", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     const laptop = await link(bob);

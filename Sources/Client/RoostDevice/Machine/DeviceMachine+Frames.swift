@@ -38,7 +38,13 @@ extension DeviceMachine {
         case .accepted(let id, let to, _, _):
             let draft = session.stream(to: to.text)?.unsent.first { $0.id == id }?.draft
             if let draft, encryption.composedMessage(draft) != nil { step.effects.append(.accepted(draft)) }
-        case .receipt(let receipt): step.history.append(.receipt(receipt))
+        case .receipt(let receipt):
+            if let user = receipt.reader.user, blockedTimes.contains(user.text, at: .max) {
+                guard reports.uncheckedReceipts.count < ReportState.earlyReceiptsMax else { return }
+                reports.uncheckedReceipts.append(receipt)
+                return refreshKeys(of: user)
+            }
+            step.history.append(.receipt(receipt))
         case .message(let message):
             reportMissed(before: message)
             if message.from.isGroup { reports.echoes.received(bytes: message.content.bytes.count) }
@@ -50,6 +56,24 @@ extension DeviceMachine {
         default: break
         }
         pass(frame)
+    }
+
+    /// The nodes have answered about a chain of which this device had `known` entries.
+    mutating func checkedKeys(of user: UserName, known: Int, _ answer: EncryptedSession.Answer) {
+        if known > 0, blockedTimes.contains(user.text, at: .max), encryption.keys[user].chain.hasRecovery(after: known)
+        {
+            step.history.append(.beyondRepair(user))
+        }
+        guard !encryption.isFetching(user) else { return }
+        switch answer {
+        case .keys, .refused("NO_KEYS", _), .refused("UNKNOWN_USER", _):
+            for receipt in reports.uncheckedReceipts where receipt.reader.user == user {
+                step.history.append(.receipt(receipt))
+                pass(.receipt(receipt))
+            }
+            reports.uncheckedReceipts.removeAll { $0.reader.user == user }
+        default: break
+        }
     }
 
     private mutating func pass(_ frame: ServerFrame) {

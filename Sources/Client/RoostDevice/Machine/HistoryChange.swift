@@ -15,6 +15,8 @@ public enum HistoryChange: Equatable, Sendable {
     case notSentAgain(MessageID)
     /// A message that is sent again has not taken its new place, so receipts for that place do not count.
     case unplaced(MessageID)
+    /// A blocked person has lost their devices. They can neither report nor ask for the messages with one tick.
+    case beyondRepair(UserName)
     /// A message of this device has come back, from a group or as a note to oneself. This can precede `sent`.
     case echo(MessageID, Incoming.Place)
     /// The ticks of a stream of this account, from this device or another. They only rise. They can precede `sent` and

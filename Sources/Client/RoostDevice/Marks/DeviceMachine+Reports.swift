@@ -13,6 +13,8 @@ struct ReportState: Sendable {
     var full: Set<Address> = []
     /// The receipts that have come before the end of the backlog.
     var earlyReceipts: [ServerFrame] = []
+    /// The receipts of blocked people. Their reports are dropped, so only their keys can show a loss.
+    var uncheckedReceipts: [StreamReceipt] = []
     /// The latest counts of each group in which another member is ahead of this device.
     var countsAhead: [Address: GroupProgress] = [:]
     var echoes = AwaitedEchoes()

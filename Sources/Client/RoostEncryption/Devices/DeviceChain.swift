@@ -164,6 +164,11 @@ public struct DeviceChain: Equatable, Sendable {
         entries.firstIndex { $0[32..<41].elementsEqual([UInt8](joining: .u8(change), .u64(device))) }
     }
 
+    /// Whether a recovery code has signed one of the entries after the first `count`.
+    public func hasRecovery(after count: Int) -> Bool {
+        entries.dropFirst(count).contains { DeviceChain.signer(of: $0).isRecoveryCode }
+    }
+
     /// The device that has signed a checked entry.
     static func signer(of entry: [UInt8]) -> DeviceID {
         DeviceID(entry[105..<113].reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
