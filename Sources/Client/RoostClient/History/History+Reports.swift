@@ -35,13 +35,6 @@ extension History {
             """, [reader, History.reportsMax])
     }
 
-    /// Stands in for the report that a block drops.
-    func giveUpUndelivered(to reader: String) throws {
-        let sql: String = "SELECT hash FROM message WHERE conversation = ? AND status = ? AND hash IS NOT NULL"
-        let ids: [MessageID] = try rows(sql, [reader, Resends.sent]).compactMap { MessageID(Array($0[0] as Data)) }
-        try receive(Report(.lost, ids), by: reader, in: reader)
-    }
-
     /// This device has opened a message. If its account has reported the opposite, the author must be told.
     func confirmOpened(_ hash: MessageID, in conversation: String) throws {
         let sql = "UPDATE report SET state = ?1 WHERE hash = ?2 AND conversation = ?3 AND reader = ?4 AND state < ?1"

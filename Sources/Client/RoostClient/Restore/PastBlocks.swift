@@ -1,3 +1,4 @@
+import Foundation
 import GRDB
 import RoostEncryption
 
@@ -39,5 +40,12 @@ struct PastBlocks {
     func tellOwnDevices() throws {
         let times: BlockTimes = try times()
         if !times.entries.isEmpty { try history.write(.blocks(times), to: history.user) }
+    }
+
+    /// Stands in for the report that a block drops.
+    func giveUpUndelivered(to reader: String) throws {
+        let sql: String = "SELECT hash FROM message WHERE conversation = ? AND status = ? AND hash IS NOT NULL"
+        let hashes: [Data] = try history.rows(sql, [reader, Resends.sent]).map { $0[0] }
+        try history.receive(Report(.lost, hashes.compactMap { MessageID(Array($0)) }), by: reader, in: reader)
     }
 }

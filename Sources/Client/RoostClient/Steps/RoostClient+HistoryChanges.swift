@@ -13,7 +13,7 @@ extension RoostClient {
         case .refused(let draft, _, let text): try history.refused(draft, reason: text)
         case .notSentAgain(let hash): try Restores(history).giveUp(hash)
         case .unplaced(let hash): try Resends(history).unplace(hash)
-        case .beyondRepair(let reader): try history.giveUpUndelivered(to: reader.text)
+        case .beyondRepair(let reader): try PastBlocks(history).giveUpUndelivered(to: reader.text)
         case .echo(let hash, let place):
             try history.echoed(hash, Arrival(place, reader: user))
             // A group's message is read when all members have seen it, including its author.
