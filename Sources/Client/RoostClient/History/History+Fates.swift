@@ -23,11 +23,8 @@ extension History {
         // What was lost for another reason has not expired since.
         if row["status"] as Int == Message.Status.failed.rawValue { fate.hasExpired = false }
         let shown = [Fate.Tick.delivered, .read].first { Message.Status($0).rawValue == row["status"] as Int }
-        if shown == nil, fate.receipts == .sent,
-            try DeletedReaders(self).isDeleted(row["conversation"], at: row["time"])
-        {
-            (fate.dropped, fate.isAccountDeleted) = ([row["conversation"] as String], true)
-        }
+        // An account that the nodes have lost sends no receipt.
+        if fate.isAccountDeleted, shown == nil, fate.receipts == .sent { fate.dropped = [row["conversation"]] }
         let mark = fate.mark(after: shown ?? .sent)
         if mark == .tick(.sent), let loss = row["loss"] as Data?, try loss == Resends.storedLoss { return }
         guard try show(mark, on: id) else { return }
@@ -99,9 +96,7 @@ extension History {
             fate.isDestroyed = !destroyed.isEmpty
             fate.dropped.formUnion(destroyed.map { $0[0] as String })
         }
-        if !fate.dropped.isEmpty {
-            fate.isAccountDeleted = try DeletedReaders(self).isDeleted(conversation, at: row["time"])
-        }
+        fate.isAccountDeleted = try DeletedReaders(self).isDeleted(conversation, at: row["time"])
         let reports = try rows(
             """
             SELECT reader, state, wasLost, upTo FROM report LEFT JOIN identity USING (conversation, reader)
