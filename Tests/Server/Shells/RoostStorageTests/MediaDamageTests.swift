@@ -269,11 +269,10 @@ import Testing
         node.stop()
     }
 
-    @Test(arguments: ["file-list", "file-list-with-holds"])
-    func `each format of the list is read`(name: String) async throws {
+    @Test func `the sample of the list is read`() async throws {
         let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
         try await start().stop()
-        try scratch.write(Array(try Data(contentsOf: tests.appending(path: "released/records/\(name)"))), to: list)
+        try scratch.write(Array(try Data(contentsOf: tests.appending(path: "released/records/file-list"))), to: list)
         let node = try await start()
         #expect(node.store.health.filesInRepair == 2, "the other rows are free or deletions")
         for part in 0..<2 { _ = await put(part, into: node) }

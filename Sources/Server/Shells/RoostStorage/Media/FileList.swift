@@ -23,7 +23,8 @@ final class FileList: Sendable {
         var places: [FileID?] = []
         var freePlaces: [Int] = []
 
-        init(_ bytes: [UInt8], rowBytes: Int) {
+        init(_ bytes: [UInt8]) {
+            let rowBytes: Int = ListedHold.rowBytes
             for place in 0..<bytes.count / rowBytes {
                 let found: (FileID, ListedHold)? = ListedHold.decode(
                     Array(bytes[(place * rowBytes)...].prefix(rowBytes)))
@@ -35,8 +36,6 @@ final class FileList: Sendable {
                 }
             }
         }
-
-        var isEmpty: Bool { freePlaces.count == places.count }
 
         subscript(file: FileID) -> [Row] {
             get { rows[Int(file.bytes[0])][file] ?? [] }
@@ -80,7 +79,7 @@ final class FileList: Sendable {
     private let path: String
     private let files: any FileSystem
     /// Whether the disk may lack a change. The lock covers the file, and is taken first.
-    private let isBehind: Mutex<Bool>
+    private let isBehind: Mutex<Bool> = Mutex(false)
     /// Downloads take this lock, so nobody waits for the disk in it.
     private let state: Mutex<State>
 
@@ -92,11 +91,8 @@ final class FileList: Sendable {
         let path: String = Self.path(in: directory)
         let bytes: [UInt8] =
             try unlessLost { () throws(StorageError) in try files.withFile(path, .read, files.contents(of:)) } ?? []
-        let found = State(bytes, rowBytes: Self.rowBytes)
-        let short = State(found.isEmpty ? bytes : [], rowBytes: ListedHold.shortRowBytes)
         (self.path, self.files) = (path, files)
-        isBehind = Mutex(!short.isEmpty)
-        state = Mutex(short.isEmpty ? found : short)
+        state = Mutex(State(bytes))
     }
 
     /// The files that belong into one of the 256 folders.

@@ -9,21 +9,19 @@ import RoostMedia
 /// ```
 enum ListedHold: Equatable {
     case named(StoredFile.Hold)
-    /// Without a `since`, it stands for the accounts that a full record lacks. With one, it is a short row's.
-    case unnamed(since: WallTime, until: WallTime)
+    /// The accounts that a full record lacks.
+    case unnamed(until: WallTime)
 
     static let rowBytes: Int = 136
-    /// In the first format, a file had one row, whose checksum followed the times. It only shows a vanished file.
-    static let shortRowBytes: Int = 52
 
     static func all(of record: StoredFile) -> [ListedHold] {
-        record.holds.map(named) + (record.othersUntil > 0 ? [.unnamed(since: 0, until: record.othersUntil)] : [])
+        record.holds.map(named) + (record.othersUntil > 0 ? [.unnamed(until: record.othersUntil)] : [])
     }
 
     func keeps(at now: WallTime) -> Bool {
         switch self {
         case .named(let hold): !hold.isDeleted && hold.until > now
-        case .unnamed(_, let until): until > now
+        case .unnamed(let until): until > now
         }
     }
 
@@ -31,23 +29,23 @@ enum ListedHold: Equatable {
         switch self {
         case .named(let hold):
             record.merge(hold)
-        case .unnamed(let since, let until):
-            if since == 0 { record.merge(StoredFile(length: record.length, digests: record.digests, keptUntil: until)) }
+        case .unnamed(let until):
+            record.merge(StoredFile(length: record.length, digests: record.digests, keptUntil: until))
         }
     }
 
-    func row(of file: FileID, bytes count: Int = rowBytes) -> [UInt8] {
-        var writer = ByteWriter(capacity: count)
+    func row(of file: FileID) -> [UInt8] {
+        var writer = ByteWriter(capacity: Self.rowBytes)
         writer.writeRaw(file.bytes)
         switch self {
         case .named(let hold):
             for time in [hold.until, hold.since] { writer.writeFixed(time.milliseconds) }
             writer.write(UInt8(hold.isDeleted ? 2 : 1))
             writer.writeText(hold.account.text)
-        case .unnamed(let since, let until):
-            for time in [until, since] { writer.writeFixed(time.milliseconds) }
+        case .unnamed(let until):
+            writer.writeFixed(until.milliseconds)
         }
-        let zeros: [UInt8] = Array(repeating: 0, count: count - 4 - writer.bytes.count)
+        let zeros: [UInt8] = Array(repeating: 0, count: Self.rowBytes - 4 - writer.bytes.count)
         writer.writeRaw(zeros)
         let checksum: UInt32 = CRC32C.checksum(writer.bytes)
         writer.writeFixed(checksum)
@@ -61,12 +59,12 @@ enum ListedHold: Equatable {
             guard let file = FileID(try reader.readRaw(SHA256.digestBytes)) else { return nil }
             let until = WallTime(clamping: try reader.readUInt64())
             let since = WallTime(clamping: try reader.readUInt64())
-            let kind: UInt8 = row.count == shortRowBytes ? 0 : try reader.readByte()
+            let kind: UInt8 = try reader.readByte()
             let hold: ListedHold =
                 kind == 0
-                ? .unnamed(since: since, until: until)
+                ? .unnamed(until: until)
                 : .named(.init(address: try reader.readAddress(), since: since, until: until, isDeleted: kind == 2))
-            return hold.row(of: file, bytes: row.count) == row ? (file, hold) : nil
+            return hold.row(of: file) == row ? (file, hold) : nil
         } catch {
             return nil
         }

@@ -57,8 +57,6 @@ final class MediaShelf: Sendable {
             }
         }
         self.table = Mutex(table)
-        // Converts a list of the first format. One new row in it would hide all the others from the next start.
-        healList(isCheck: false)
     }
 
     /// The time by which files expire.
