@@ -109,7 +109,7 @@ struct RewindTests {
         #expect(test.world.cluster.deliveries(bob).count { $0.key != test.seen.first?.key } == 1)
     }
 
-    @Test func `a gap in a member's former stream is closed, and does not hold up the new one`() throws {
+    @Test func `a gap in a member's former stream is closed, and then the new one follows`() throws {
         var world = try IdleAccountTests.World(nodes: 3, evicts: false, slots: .least)
         let group = try world.cluster.createGroup(7, of: [world.ann, world.bob])
         let (slot, ids) = (world.slot, world.cluster.ids)
@@ -128,7 +128,7 @@ struct RewindTests {
         let bob = world.cluster.connect(world.bob, 3)
         world.cluster.wait(milliseconds: 5000)
         let got = world.cluster.deliveries(bob)
-        #expect(got.map { $0.key == key ? $0.number : 0 } == [1, 0, 3])
+        #expect(got.map { $0.key == key ? $0.number : 0 } == [1, 3, 0])
     }
 
     @Test mutating func `a group from after the rewind begins as usual`() throws {
