@@ -33,6 +33,12 @@ def needs_sender(world, device, message):
     return not is_watched(world, message) and re.search(gap, device.output(), re.MULTILINE)
 
 
+def has_left_without_devices(reader, message):
+    """Only the reader could tell of that loss, and can no longer write to the group."""
+    has_left = isinstance(message.chat, Group) and reader not in message.chat.members
+    return has_left and not set(message.due[reader]) & set(reader.devices)
+
+
 def kind_of(message):
     return "a group's message" if isinstance(message.chat, Group) else "a message"
 
@@ -74,7 +80,7 @@ def ticks(world):
         if state == "✓" and world.model.holder(message.chat.name) is message.chat and message.chat.state == "lost":
             yield Finding(TOLD_RULE, f"the lost {message.chat.name} lacks {message.text}")
         for reader in message.due:
-            if state in TOLD or has_shown(world, reader, message):
+            if state in TOLD or has_shown(world, reader, message) or has_left_without_devices(reader, message):
                 continue
             detail = f"{reader.name} lacks {message.text} {state}"
             if state == "✓✓" and isinstance(message.chat, Group) and reader in message.chat.members:
