@@ -66,6 +66,7 @@ struct RestoreCommand: AsyncParsableCommand {
             let saved = try await ChangeArchive(opened.changes, keys: opened.keys)
             let choice: RestoreChoice? = try await replaying.choice(beside: index, in: archive, saved)
             if number == nil { try choice?.refuse() }
+            opened.display.say("Clients up to release 0.7 neither repeat nor mark their lost messages.")
             for line in choice?.omissions ?? [] { opened.display.warn(line) }
             let doubt: RestoreDoubt? = await RestoreDoubt(index, in: archive)
             try doubt?.raise(on: opened.display, isChosen: number != nil)
