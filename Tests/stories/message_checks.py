@@ -39,6 +39,12 @@ def has_left_without_devices(reader, message):
     return has_left and not set(message.due[reader]) & set(reader.devices)
 
 
+def crosses_identity(world, reader, message):
+    """The nodes tell of a new identity only for messages to that person: see the limits in Apps/Encryption.md."""
+    later = world.devices[message.device].output().partition(message.text)[2]
+    return isinstance(message.chat, Group) and f"{reader.name} has a new identity" in later
+
+
 def kind_of(message):
     return "a group's message" if isinstance(message.chat, Group) else "a message"
 
@@ -61,7 +67,8 @@ def arrivals(world):
             continue
         for reader, times in message.due.items():
             # Only a new message must arrive in any case: everybody can talk.
-            if reader in message.at_risk or (state in TOLD and not is_new):
+            is_excused = state in TOLD and (not is_new or crosses_identity(world, reader, message))
+            if reader in message.at_risk or is_excused:
                 continue
             for device in [world.devices[time] for time in times]:
                 if device in connected and not device.line(message.text) and not needs_sender(world, device, message):
