@@ -18,6 +18,9 @@ public protocol RegisterService: Sendable {
     /// This cluster, if it has other regions.
     var ownRegion: ClusterID? { get }
 
+    /// This cluster, also if its other regions were all unlinked.
+    var clusterID: ClusterID? { get }
+
     /// The other regions of the service.
     var otherRegions: [ClusterID] { get }
 }
@@ -31,6 +34,9 @@ extension RegisterService {
 
     /// None by default.
     public var ownRegion: ClusterID? { nil }
+
+    /// The own region by default.
+    public var clusterID: ClusterID? { ownRegion }
 
     /// None by default.
     public var otherRegions: [ClusterID] { [] }

@@ -113,9 +113,10 @@ extension AccountAccess {
 
     /// The same for a name without an account. It needs all regions, as a sign-up does.
     func releaseTime(ofFree name: UserName) async throws(Denial) -> WallTime? {
-        guard !registers.otherRegions.isEmpty else { return try await releaseTime(of: name) }
+        // A cluster that has had other regions finds no home for a free name, so the read must name it.
+        let own: any RegisterService = registers.clusterID.map { registers.pinned(to: $0) } ?? registers
         do {
-            let times: [WallTime?] = try await registers.everywhere.mapSideBySide { region in
+            let times: [WallTime?] = try await ([own] + registers.abroad).mapSideBySide { region in
                 guard try await !region.isFenced(name) else { return nil }
                 return try await AccountAccess(registers: region).releaseTime(of: name)
             }

@@ -20,7 +20,9 @@ struct ShardRegisters: RegisterService {
         get async { await control.read { $0.record?.restoration?.restoredAt } }
     }
 
-    var ownRegion: ClusterID? { otherRegions.isEmpty ? nil : control.regionCalls.own }
+    var ownRegion: ClusterID? { otherRegions.isEmpty ? nil : clusterID }
+
+    var clusterID: ClusterID? { control.regionCalls.own }
 
     var otherRegions: [ClusterID] { control.regionCalls.others.map(\.id) }
 
