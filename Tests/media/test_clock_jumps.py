@@ -12,7 +12,7 @@ from harness.operating import admin_request, finish
 from harness.waiting import wait_for
 from released.samples.clock import Clock
 
-from .stored import TUS, begin, lost_files, problems, start, upload
+from .stored import TUS, begin, has_checked, lost_files, problems, start, upload
 
 pytestmark = pytest.mark.needs("libfaketime")
 
@@ -104,3 +104,33 @@ def test_a_picture_outlasts_a_stop_that_is_longer_than_its_hold(roost, start_clu
     wait_for("the picture", lambda: shown.get(node).body == shown.content, 0.5)
     wait_for("the loss", lambda: lost_files(node) == {removed.id}, 0.5)
     wait_for("the deletion", lambda: not replaced.path(node).exists())
+
+
+def test_pictures_without_records_are_rebuilt_or_lost_after_a_long_stop_unless_replaced(start_cluster, tmp_path):
+    (node,) = start_cluster(1).nodes
+    alice, bob, carol = [register(node, name) for name in ("alice", "bob", "carol")]
+    files = [upload(node, token) for token in (alice, alice, bob, bob, carol)]
+    replaced, shown, replaced_and_removed, removed, put_back = files
+    for file in files:
+        request("PATCH", node.url + "/v1/me", {"avatar": file.id}, token=file.token).ok()
+
+    def remove(file, ending):
+        for path in list(node.folder.glob(f"data/media*/??/{file.path(node).name}{ending}")):
+            path.unlink()
+
+    node.kill(signal.SIGTERM)
+    remove(put_back, "*")
+    start(node)
+    wait_for("the first loss", lambda: lost_files(node) == {put_back.id} and put_back.get(node).status == 404, 0.5)
+    node.kill(signal.SIGTERM)
+    put_back.path(node).write_bytes(put_back.content)
+    for file, ending in (replaced, ".info"), (shown, ".info"), (replaced_and_removed, "*"), (removed, "*"):
+        remove(file, ending)
+    node.command += ["--clock-jump-wait-seconds", "0"]
+    restart([node], ahead(tmp_path))
+    wait_for("the repairs", lambda: has_checked(node) and "damagedFiles" not in problems(node), 0.5)
+    wait_for("the second loss", lambda: lost_files(node) - {put_back.id}, 0.5)
+    assert lost_files(node) == {put_back.id, removed.id}
+    wait_for("the pictures", lambda: all(file.get(node).body == file.content for file in (shown, put_back)), 0.5)
+    wait_for("the deletion", lambda: not replaced.path(node).exists())
+    wait_for("the holders", lambda: "bob,bob/avatar" in (node.folder / "log").read_text())

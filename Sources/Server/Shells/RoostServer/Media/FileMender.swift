@@ -11,6 +11,7 @@ import RoostRing
 import RoostS3
 import RoostServerCore
 import RoostStorage
+import RoostTransport
 import Synchronization
 
 /// Fetches what is damaged or missing in this node's files, and records the loss of what nobody has.
@@ -96,13 +97,17 @@ struct FileMender: Sendable {
         }
         guard failure == nil else { return files }
         for file in files {
-            keeper.logger.error("no node has a whole copy of a file", metadata: ["file": "\(file)"])
+            let holds: [StoredFile.Hold] = store.listedHolds(of: file)?.holds ?? []
+            let holders: String = holds.filter { !$0.isDeleted }.map(\.account.text).joined(separator: ",")
+            keeper.logger.error(
+                "no node has a whole copy of a file", metadata: ["file": "\(file)", "holders": "\(holders)"])
             await store.markLost(file)
         }
         return []
     }
 
     private func mend(_ file: FileID, from nodes: [NodeID], owners: Owners, at pace: inout CheckPace) async -> Outcome {
+        guard await settlePicture(file) else { return .open }
         let sources: [NodeID] = await learnRecords(of: file, from: nodes)
         guard case .done(let listing) = await store.examine(file, at: &pace) else { return .open }
         guard let fault = store.fault(of: file) else { return .whole }
@@ -110,6 +115,13 @@ struct FileMender: Sendable {
         if let listing { outcome = await fetch(fault.parts, of: listing, from: sources) }
         let haveAllAnswered: Bool = owners.allSatisfy { $0 == keeper.node || sources.contains($0) }
         return outcome == .lost && !haveAllAnswered ? .open : outcome
+    }
+
+    /// Asks whether a picture is still shown, if its listed holds have run out. Returns false while nobody knows.
+    private func settlePicture(_ file: FileID) async -> Bool {
+        guard let listed = store.listedHolds(of: file), !listed.isKept(at: ExpiryClock.now) else { return true }
+        guard let checked = await gateway.prolonged(listed, of: file) else { return false }
+        return await store.settle(checked, of: file)
     }
 
     /// Merges the records of other nodes, which may know of a deletion. Returns the nodes that have answered.

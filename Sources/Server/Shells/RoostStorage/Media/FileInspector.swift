@@ -63,6 +63,14 @@ struct FileInspector {
         return try inspect(hasWritten: true)
     }
 
+    /// Takes the checked holds of a picture without a record. Deletes the picture if none of them keeps it.
+    func settle(_ holds: StoredFile) throws(MediaRefusal) {
+        guard try inspect() == nil, shelf.isListed(file) else { return }
+        let merged: StoredFile = shelf.completed(holds, of: file)
+        guard merged.isKept(at: shelf.now) else { return try delete() }
+        shelf.attempt { () throws(StorageError) in try shelf.list?.note(merged, of: file) }
+    }
+
     /// A part was written in place. Returns whether no damaged one is left.
     func noteRepair(of part: Int, _ record: StoredFile) throws(MediaRefusal) -> Bool {
         guard var fault = shelf.fault(of: file) else { return true }

@@ -98,10 +98,14 @@ final class FileList: Sendable {
     /// The files that belong into one of the 256 folders.
     func listing(_ index: Int) -> [FileID] { state.withLock { Array($0.rows[index].keys) } }
 
-    /// Whether the node should still have a file.
+    /// Whether the node should still have a file. A picture may be in use after its hold has run out.
     func keeps(_ file: FileID, at now: WallTime) -> Bool {
-        state.withLock { $0[file] }.contains { $0.hold.keeps(at: now) }
+        let listed: StoredFile = holds(of: file)
+        return listed.isKept(at: now) || !listed.avatarOwners(endingBefore: .highest).isEmpty
     }
+
+    /// A record that has only the listed holds.
+    func holds(of file: FileID) -> StoredFile { completed(StoredFile(length: 0, digests: [], holds: []), of: file) }
 
     /// A record from the disk, with the holds and deletions that it lacks if it is an older copy.
     func completed(_ record: StoredFile, of file: FileID) -> StoredFile {

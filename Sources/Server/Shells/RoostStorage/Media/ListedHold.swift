@@ -18,13 +18,6 @@ enum ListedHold: Equatable {
         record.holds.map(named) + (record.othersUntil > 0 ? [.unnamed(until: record.othersUntil)] : [])
     }
 
-    func keeps(at now: WallTime) -> Bool {
-        switch self {
-        case .named(let hold): !hold.isDeleted && hold.until > now
-        case .unnamed(let until): until > now
-        }
-    }
-
     func merge(into record: inout StoredFile) {
         switch self {
         case .named(let hold):

@@ -97,6 +97,15 @@ extension MediaStore {
         } ?? .failed
     }
 
+    /// A record that has only the holds in the list of files; `nil` if the list does not ask for the file.
+    public func listedHolds(of file: FileID) -> StoredFile? { shelf.isListed(file) ? shelf.list?.holds(of: file) : nil }
+
+    /// Renews or deletes a picture without a record, by holds that were compared with their profiles and groups.
+    /// Returns false after a failure.
+    public func settle(_ holds: StoredFile, of file: FileID) async -> Bool {
+        await change(file) { inspector throws(MediaRefusal) in try inspector.settle(holds) }
+    }
+
     /// The object store has the bytes of a file that are not on this disk, or lacks them.
     public func noteObject(of file: FileID, isThere: Bool) async {
         await change(file) { inspector throws(MediaRefusal) in try inspector.noteObject(isThere: isThere) }
