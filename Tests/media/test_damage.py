@@ -146,6 +146,35 @@ def test_the_list_of_losses_is_not_complete_while_a_file_is_in_repair(start_clus
     assert file.is_whole_at(second)
 
 
+def test_a_backup_names_the_files_whose_records_wait_for_a_repair(roost, start_cluster, tmp_path):
+    cluster = start_cluster(3, slots=8).nodes
+    first, second, third = cluster
+    *waiting, _ = everywhere(cluster, 4)
+
+    def lacking():
+        output = run(roost, "backup", tmp_path / "backups", "--pace", 100, "--json", "--data", first.folder / "data")
+        result = json.loads(output.splitlines()[-1])["result"]
+        return set(result.get("lacks", {}).get("files", []))
+
+    for node in first, second:
+        listed = node.folder / "data/file-list"
+        for file in waiting:
+            row = bytes.fromhex(file.path(node).name)
+            wait_for("the row", lambda row=row, listed=listed: listed.exists() and row in listed.read_bytes())
+    for node in cluster:
+        node.kill()
+    for node in first, second:
+        for file in waiting:
+            for path in list(node.folder.glob(f"data/media*/??/{file.path(node).name}*")):
+                path.unlink()
+    start(first, second)
+    assert lacking() == {file.id for file in waiting}
+    start(third)
+    wait_for("the repairs", lambda: all(file.is_whole_at(node) for file in waiting for node in cluster))
+    wait_for("a status without damage", lambda: "damagedFiles" not in problems(first), 0.5)
+    assert not lacking()
+
+
 def test_the_status_names_a_file_that_cannot_be_opened(start_cluster):
     (node,) = start_cluster(1).nodes
     (file,) = everywhere([node], 1)

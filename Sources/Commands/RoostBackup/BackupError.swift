@@ -64,8 +64,8 @@ public enum BackupError: Error, Equatable, Sendable, CustomStringConvertible {
     case target(String, reason: String)
     /// The cluster has answered with something that was not asked for, or that the format cannot hold.
     case invalidAnswer(name: String)
-    /// No node can read this account, and none has repaired it in time.
-    case unreadable(account: String)
+    /// No node can read this account or the record of this file, and none has repaired it in time.
+    case unreadable(name: String)
     /// The newest backup was to be deleted.
     case newestStays(number: Int)
 
@@ -81,7 +81,7 @@ public enum BackupError: Error, Equatable, Sendable, CustomStringConvertible {
             "\(target) has the backups of another cluster (\(cluster)). Choose an empty target for this one."
         case .newerCluster: "The cluster runs a newer release than this command. Use the same release as the nodes."
         case .target(let path, let reason): "cannot use \(path): \(reason)"
-        case .unreadable(let account): "No node can read \(account) from its disk."
+        case .unreadable(let name): "No node can read \(name) from its disk."
         case .newestStays(let number): "Backup \(number) is the newest, and always stays. Make a new one first."
         case .invalidAnswer(let name): "The node's answer for \(name) is invalid. Use the same release as the nodes."
         }

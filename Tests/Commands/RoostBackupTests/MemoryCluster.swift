@@ -101,7 +101,7 @@ actor MemoryCluster: BackupAccounts, BackupCluster, BackupObserver {
     func list(_ slot: Int) -> [(name: String, version: UInt64)] { slots[slot].map { ($0.key, $0.value) } }
 
     func read(_ names: [String], slot: Int) throws -> [(name: String, bytes: [UInt8])] {
-        if unreadable.contains(names[0]) { throw BackupError.unreadable(account: names[0]) }
+        if unreadable.contains(names[0]) { throw BackupError.unreadable(name: names[0]) }
         return names.prefix(20).prefix { !unreadable.contains($0) }
             .map { ($0, Array(MemoryCluster.content($0, slots[slot][$0] ?? 0).utf8)) }
     }

@@ -3,7 +3,7 @@ public protocol BackupAccounts: Sendable {
     /// The accounts of a slot. An equal version means that nothing is new.
     func list(_ slot: Int) async throws -> [(name: String, version: UInt64)]
     /// Reads the first of these accounts, and as many of the next as fit one answer. One that is gone has no bytes.
-    /// Throws ``BackupError/unreadable(account:)`` if the first one stays damaged.
+    /// Throws ``BackupError/unreadable(name:)`` if the first one stays damaged.
     func read(_ names: [String], slot: Int) async throws -> [(name: String, bytes: [UInt8])]
     /// Counts what an account contains. Throws if this release cannot restore it.
     static func check(_ bytes: [UInt8]) throws -> (users: Int, groups: Int, messages: Int)

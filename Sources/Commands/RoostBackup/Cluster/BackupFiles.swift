@@ -24,7 +24,7 @@ public struct BackupFile: Equatable, Sendable {
 public protocol BackupFiles: Sendable {
     /// The files of a slot. An equal version means an equal record.
     func list(_ slot: Int) async throws -> [(name: String, version: UInt64)]
-    /// The record of a file; `nil` if the file is gone.
+    /// The record of a file; `nil` if the file is gone. Throws `BackupError.unreadable` if no node can read it.
     func file(_ name: String) async throws -> BackupFile?
     /// A piece of the content, counted from 0; `nil` if the cluster has no good copy of it.
     func piece(_ index: Int, of file: BackupFile) async throws -> [UInt8]?

@@ -127,7 +127,7 @@ struct BackupWriter {
             let key = PackEntry.Key(kind: .file, name: name)
             if let old = known[key]?.entry, old.version == version, old.pieces.allSatisfy({ known[$0] != nil }) {
                 for key in [key] + old.pieces { keep(key) }
-            } else if let file = try await files.file(name) {
+            } else if let file = try await record(of: name, from: files) {
                 guard (0...PackEntry.fileBytesMax).contains(file.length) else {
                     throw BackupError.invalidAnswer(name: name)
                 }
@@ -135,14 +135,28 @@ struct BackupWriter {
                     slot: slot, key: key, version: version, counts: BackupCounts(files: 1), fileBytes: file.length)
                 if try await savePieces(entry.pieces, of: file, from: files) {
                     try await add(entry, file.record)
-                } else if try await files.file(name) != nil {
-                    index.notes?.lacks.files.insert(name)
-                    run.observer.remark(
-                        "The backup lacks the file \(name): no node that answers has it. The next run tries again.")
+                } else if try await record(of: name, from: files) != nil {
+                    noteLack(ofFile: name)
                 }
                 try await pause()
             }
         }
+    }
+
+    /// `nil` if the file is gone, or is now noted as lacking.
+    private mutating func record(of name: String, from files: any BackupFiles) async throws -> BackupFile? {
+        do {
+            return try await files.file(name)
+        } catch BackupError.unreadable {
+            noteLack(ofFile: name)
+            try await pause()
+            return nil
+        }
+    }
+
+    private mutating func noteLack(ofFile name: String) {
+        index.notes?.lacks.files.insert(name)
+        run.observer.remark("The backup lacks the file \(name): no node that answers has it. The next run tries again.")
     }
 
     /// Returns whether all pieces exist.

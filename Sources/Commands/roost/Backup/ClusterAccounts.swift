@@ -47,7 +47,7 @@ final class ClusterAccounts: BackupAccounts {
                 guard .now < end else {
                     // Nodes that did not repair this one get little time for each further one.
                     repairWait.withLock { $0 = min($0, .seconds(1)) }
-                    throw BackupError.unreadable(account: names.first ?? "")
+                    throw BackupError.unreadable(name: names.first ?? "")
                 }
                 try await Task.sleep(for: .milliseconds(500))
                 known = nil

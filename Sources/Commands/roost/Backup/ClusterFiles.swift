@@ -1,5 +1,6 @@
 import Foundation
 import RoostBackup
+import RoostConnection
 import RoostCore
 import RoostFiles
 import RoostMedia
@@ -38,7 +39,12 @@ actor ClusterFiles: BackupFiles {
     }
 
     func file(_ name: String) async throws -> BackupFile? {
-        let record: [UInt8] = try await admin.get("\(Self.path)/\(name)")
+        let record: [UInt8]
+        do {
+            record = try await admin.get("\(Self.path)/\(name)?damage=true")
+        } catch ClientError.refused(_, _, let code, _) where code == "UNREADABLE" {
+            throw BackupError.unreadable(name: name)
+        }
         guard !record.isEmpty else { return nil }
         return BackupFile(name: name, record: record, length: try StoredFile(decoding: record).length)
     }

@@ -20,7 +20,7 @@ struct FileInspector {
             length = try shelf.disk { () throws(StorageError) in try folder.length(of: file) }
             record = try healedRecord(hasBytes: length != nil, isCheck: isCheck)
         } catch {
-            shelf.doubtIndex()
+            shelf.noteUnreadable(file)
             throw error
         }
         let old: IndexedFile? = shelf.withIndex { $0[file] }

@@ -47,7 +47,7 @@ struct MediaReader {
             return (.matches(digests.map { digest in shelf.withIndex { $0.matches(digest) } }), ByteBuffer())
         case .list(let places, let last):
             guard shelf.isIndexed.load(ordering: .acquiring) else { throw .busy }
-            return (.files(shelf.withIndex { $0.page(of: places, after: last) }), ByteBuffer())
+            return (.files(shelf.page(of: places, after: last)), ByteBuffer())
         case .describe(let file):
             if let record = try shelf.record(of: file) { return (.file(record), ByteBuffer()) }
             let copy: StoredFile? = try shelf.disk { () throws(StorageError) in try shelf.copies?.record(of: file) }

@@ -25,6 +25,8 @@ final class MediaShelf: Sendable {
     private let table: Mutex<UploadTable>
     /// Only the thread that writes a file changes its entry. So an older state never replaces a newer one.
     private let index = Mutex(FileIndex())
+    /// Its lock comes before that of the index, so that no page misses a file which moves between the two.
+    private let unrecorded = Mutex(UnrecordedFiles())
     /// Whether all records were read once.
     let isIndexed = Atomic<Bool>(false)
     /// Whether the disk may differ from the index.
@@ -96,8 +98,25 @@ final class MediaShelf: Sendable {
     /// Makes the next survey read all records.
     func doubtIndex() { needsSurvey.store(true, ordering: .relaxed) }
 
-    /// Call it on the thread that writes the file.
-    func setEntry(_ entry: IndexedFile?, of file: FileID) { index.withLock { $0[file] = entry } }
+    /// Call it on the thread that writes the file, after its fault is set.
+    func setEntry(_ entry: IndexedFile?, of file: FileID) {
+        let isUnrecorded: Bool = entry == nil && fault(of: file) != nil
+        unrecorded.withLock { files in
+            if isUnrecorded { files.insert(file) } else { files.remove(file) }
+            index.withLock { $0[file] = entry }
+        }
+    }
+
+    /// The disk refuses to read a file's record or length.
+    func noteUnreadable(_ file: FileID) {
+        unrecorded.withLock { $0.insert(file) }
+        doubtIndex()
+    }
+
+    /// The next files that the node has or should have in some places.
+    func page(of places: Range<Int>, after last: FileID?) -> [FileDigest] {
+        unrecorded.withLock { files in withIndex { files.page(of: places, after: last, with: $0) } }
+    }
 
     /// From now on, a copy of a record without its file shows a loss, also after a restart.
     func trustCopies() {

@@ -21,7 +21,8 @@ extension MediaStore {
         for folder in 0..<256 {
             let listed: [FileID]? = await files(inFolder: folder)
             if listed == nil { shelf.doubtIndex() }
-            await inspect((listed ?? []).filter { file in withIndex { $0[file] == nil } })
+            await inspect(
+                (listed ?? shelf.list?.listing(folder) ?? []).filter { file in withIndex { $0[file] == nil } })
         }
         guard !Task.isCancelled else { return }
         var pace = CheckPace.brisk

@@ -22,8 +22,11 @@ struct FileBackupResources: AdminFeature {
             let slot: Int = try Self.number("slot", of: request, below: sources.ring.slotCount.value)
             return try await Response.detached { try await sources.list(from: slot) }
         }
-        router.get("/admin/v1/backup/files/:id") { _, context in
-            let record: StoredFile? = try await sources().record(of: try Self.file(context))
+        router.get("/admin/v1/backup/files/:id") { request, context in
+            // A run of release 0.7 would end at the refusal, and save nothing.
+            let reportsDamage: Bool = request.uri.queryParameters["damage"] == "true"
+            let record: StoredFile? = try await sources().record(
+                of: try Self.file(context), reportsDamage: reportsDamage)
             return Self.binary(ByteBuffer(bytes: record?.encode() ?? []))
         }
         router.get("/admin/v1/backup/files/:id/:digest") { request, context in

@@ -52,19 +52,31 @@ struct FileSources: Sendable {
     }
 
     /// The merged record; `nil` if nobody keeps the file. So an owner that missed a deletion brings nothing back.
-    func record(of file: FileID) async throws -> StoredFile? {
+    /// With `reportsDamage`, it throws for a file that a node should have, if no record of it can be read.
+    func record(of file: FileID, reportsDamage: Bool = true) async throws -> StoredFile? {
         let (owners, others) = split(for: file)
         var merged: StoredFile?
         var answered: [NodeID] = []
+        var damaged: [NodeID] = []
         for node in owners + others where merged == nil || owners.contains(node) {
-            let answer: MediaAnswer? = await media.reply(to: .describe(file), of: node)?.answer
+            var answer: MediaAnswer? = await media.reply(to: .describe(file), of: node)?.answer
+            // Only `find` tells a file in repair from one that has ended, or whose loss is recorded.
+            if answer == .refused(.gone), merged == nil {
+                answer = await media.reply(to: .find(file), of: node)?.answer
+            }
             if answer == .refused(.gone) { answered.append(node) }
+            if answer == .refused(.failed) { damaged.append(node) }
             guard case .file(var record)? = answer, record.isRecord(of: file) else { continue }
             if let merged { record.merge(merged) }
             merged = record
             answered.append(node)
         }
-        try requireMajority(of: slot(of: file), among: answered)
+        try requireMajority(of: slot(of: file), among: answered + damaged)
+        if reportsDamage, merged == nil, !damaged.isEmpty {
+            throw Denial(
+                .broken, "UNREADABLE",
+                "no node that answers can read the record of a file: see roost status in its region, then try again")
+        }
         guard let merged else { return nil }
         // A picture whose profile or group is out of reach may still be shown. A restore asks again.
         guard let record = await media.prolonged(merged, of: file) else { return merged }
