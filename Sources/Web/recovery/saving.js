@@ -54,9 +54,10 @@ export const backupState = async (client) =>
  * Saves what has changed since the last backup, if the account has a recovery code.
  *
  * @param {{ api: Api, client: Client }} home
+ * @param {boolean} [checksFiles] Asks whether the nodes still have each file, which otherwise happens once a week.
  * @returns {Promise<void>}
  */
-export const backUp = ({ api, client }) => navigator.locks.request("roost backup", async () => {
+export const backUp = ({ api, client }, checksFiles) => navigator.locks.request("roost backup", async () => {
     const { own, chain, contents, accepted } = await client.forBackup();
     const [device, keys] = [...chain.devices].find(([id]) => isRecoveryCode(id)) ?? [];
     if (!device || client.trust.standing !== "listed") return;
@@ -70,7 +71,8 @@ export const backUp = ({ api, client }) => navigator.locks.request("roost backup
     // The parts of a failed attempt must not take the room of this one.
     if (stored?.head === before.head) await writer.removeUnused(writer.state);
     const isThere = stored?.head === before.head && stored?.code === code && regions === before.regions;
-    if (!isThere || Math.abs(client.now() - before.checkedAtMs) > checkPauseMs) await writer.check(client.now());
+    const isDue = checksFiles || Math.abs(client.now() - before.checkedAtMs) > checkPauseMs;
+    if (!isThere || isDue) await writer.check(client.now());
     const parts = await writer.saveHistory(client.database);
     const chats = await client.chats();
     // A lifetime that was switched off outdates older backups.

@@ -34,7 +34,7 @@ await backUp({ client: home.client, api: {
     get: async (path) => ({ ...await api.get(path), ...value }),
     patch: async (path, body) =>
         ({ ...await api.patch(path, body), missing: lost.filter((id) => body.parts?.includes(id)) }),
-} });
+} }, value.checksFiles);
 return (await parts()).filter((id) => lost.includes(id)).length"""
 
 
@@ -118,6 +118,7 @@ def test_lose_the_phone_and_keep_everything(world):
     save(mira)
     assert act(mira, LOST_PARTS_USED, {}) > 0, "an ordinary backup does not check its parts"
     assert act(mira, LOST_PARTS_USED, {"regions": ["europe"]}) == 0, "after a change of the regions it does"
+    assert act(mira, LOST_PARTS_USED, {"regions": ["europe"], "checksFiles": True}) == 0, "and on request"
     first = save(mira)["files"]
     mira.open_chat(jonas.name)
     jonas.tell(mira, "Regretted")

@@ -18,11 +18,6 @@ extension RoostClient {
         var drop: [String]?
     }
 
-    private struct Unkept: Decodable {
-        let missing: [String]
-        let full: [String]
-    }
-
     private static let checkPauseMs: Int64 = 7 * 24 * 3_600_000
 
     /// Fetches the state of the backup.
@@ -36,7 +31,10 @@ extension RoostClient {
 
     /// Saves what has changed since the last backup, if the account has a recovery code. An open client does that about
     /// once a minute. Call it before the app ends.
-    public func backUp() async throws(Failure) {
+    public func backUp() async throws(Failure) { try await backUp(checkingFiles: false) }
+
+    /// The same. It can first ask whether the nodes still have each file, which otherwise happens once a week.
+    public func backUp(checkingFiles: Bool) async throws(Failure) {
         try await wait(to: "save the backup", timeout: .seconds(600)) { !backupSchedule.isRunning }
         guard state == .ready, let code = machine?.encryption.keys.ownChain.recoveryCode else { return }
         let (begin, changes) = (now.instant, try read { $0.db.totalChangesCount })
@@ -49,7 +47,7 @@ extension RoostClient {
             wakeWaiters()
         }
         do {
-            try await writeBackup(for: code)
+            try await writeBackup(for: code, checkingFiles: checkingFiles)
             backupSchedule.changes = changes + 1
         } catch let failure as TransferFailure {
             throw .transferFailed(reason: "cannot save the backup: \(failure)")
@@ -78,7 +76,7 @@ extension RoostClient {
         try read { try $0.value(BackupState.self, named: BackupState.name) ?? BackupState() }
     }
 
-    private func writeBackup(for party: DeviceParty) async throws {
+    private func writeBackup(for party: DeviceParty, checkingFiles: Bool) async throws {
         let (own, code, before) = (try ownDevice(), String(party.device), try backupState())
         let listing: BackupListing = try await backupListing()
         guard let prekey = listing.prekey ?? (before.code == code ? before.prekey : nil) else {
@@ -87,7 +85,7 @@ extension RoostClient {
         if listing.prekey == nil { try await publish(prekey: Array(prekey), ofCode: party.device) }
         let time: Int64 = try read { try $0.nodeTime }
         let isChecked: Bool =
-            listing.backups.contains { $0.head == before.head && $0.code == code }
+            !checkingFiles && listing.backups.contains { $0.head == before.head && $0.code == code }
             && abs(time - before.checkedAtMs) < RoostClient.checkPauseMs && listing.regions == before.regions
         var next: BackupState = before
         next.regions = listing.regions
@@ -103,8 +101,8 @@ extension RoostClient {
         }
         next.parts = next.parts.filter { !isChecked || listed.contains(String($0.value.id.prefix(12))) }
         let (parts, files) = try await uploadParts(&next.parts)
-        try RoostClient.require(
-            try await keep(parts.map(\.id).filter { !listed.contains(String($0.prefix(12))) }, as: \.parts, code))
+        try await keep(parts.map(\.id).filter { !listed.contains(String($0.prefix(12))) }, as: \.parts, code)
+            .requireNone()
         let unkept = try await keep(files.reversed().filter { !next.attachments.contains($0) }, as: \.attachments, code)
         next.attachments = Set(files)
         next.leftOut = next.leftOut.union(unkept.missing + unkept.full).intersection(files)
@@ -118,7 +116,7 @@ extension RoostClient {
             let sealed = try BackupHead.seal(json, by: own, for: party, prekey: Array(prekey), random: &random)
             let id: String = try await transfers().send(bytes: sealed, days: 1).description
             let drop: [String]? = unkept.full.isEmpty ? next.absorbed : nil
-            try RoostClient.require(try await patchBackup(BackupChange(code: code, head: id, drop: drop)))
+            try await patchBackup(BackupChange(code: code, head: id, drop: drop)).requireNone()
             (next.head, next.digest, next.savedAtMs, next.code, next.prekey) = (id, digest, time, code, prekey)
             if drop != nil { next.absorbed = [] }
         }
@@ -210,11 +208,17 @@ extension RoostClient {
     private func patchBackup(_ change: BackupChange) async throws(Failure) -> Unkept {
         try await request(.PATCH, "/v1/me/backup", change, as: Unkept.self)
     }
+}
 
-    private static func require(_ unkept: Unkept) throws(Failure) {
-        guard unkept.full.isEmpty else {
+/// The files that the nodes have not taken into a backup.
+private struct Unkept: Decodable {
+    let missing: [String]
+    let full: [String]
+
+    func requireNone() throws(RoostClient.Failure) {
+        guard full.isEmpty else {
             throw .refused(code: "BACKUP_FULL", text: "the backup is full: ask the operator for more room")
         }
-        guard unkept.missing.isEmpty else { throw .unreachable(reason: "the server has lost an upload: try again") }
+        guard missing.isEmpty else { throw .unreachable(reason: "the server has lost an upload: try again") }
     }
 }

@@ -52,7 +52,7 @@ struct RecoveryCommand: AsyncParsableCommand {
                 guard await client.state == .ready else { throw ChatFailure.notLinked }
                 let before = try await client.backupStatus()
                 guard before.hasCode else { throw ChatFailure(before.words) }
-                try await client.backUp()
+                try await client.backUp(checkingFiles: true)
                 print(try await client.backupStatus().words)
             }
         }

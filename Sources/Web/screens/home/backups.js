@@ -44,10 +44,10 @@ export class Backups {
         });
     }
 
-    async save() {
+    async save(checksFiles = false) {
         const beginMs = performance.now();
         this.#nextAtMs = beginMs + pauseMs;
-        await (await import("../../recovery/saving.js")).backUp(this.#home);
+        await (await import("../../recovery/saving.js")).backUp(this.#home, checksFiles);
         // Each backup reads the whole history.
         this.#nextAtMs += Math.min(10 * (performance.now() - beginMs), pauseMaxMs);
         this.#dismiss();

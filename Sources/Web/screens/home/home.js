@@ -169,7 +169,7 @@ export class Home extends EventTarget {
     /** The server then ends the connection, and that empties the storage in all tabs. */
     async logOut() {
         const { code, devices } = this.client.trust;
-        if (code && `${devices}` === this.account.device) await this.backups.save();
+        if (code && `${devices}` === this.account.device) await this.backups.save(true);
         localStorage.setItem(leaving, this.account.device);
         try {
             await this.client.logOut();

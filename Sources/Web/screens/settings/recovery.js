@@ -55,7 +55,7 @@ async function drawBackup(home, reload) {
 
 /** @param {Home} home @param {() => void} reload */
 const save = (home, reload) =>
-    home.backups.save().then(() => t("Your chats are saved"), explain).then(toast).then(reload);
+    home.backups.save(true).then(() => t("Your chats are saved"), explain).then(toast).then(reload);
 
 /**
  * The code counts only after the person has kept it, so closing the window loses nothing.
