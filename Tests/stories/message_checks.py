@@ -39,10 +39,13 @@ def has_left_without_devices(reader, message):
     return has_left and not set(message.due[reader]) & set(reader.devices)
 
 
+def printed_after(world, message):
+    return world.devices[message.device].output().partition(message.text)[2]
+
+
 def crosses_identity(world, reader, message):
     """The nodes tell of a new identity only for messages to that person: see the limits in Apps/Encryption.md."""
-    later = world.devices[message.device].output().partition(message.text)[2]
-    return isinstance(message.chat, Group) and f"{reader.name} has a new identity" in later
+    return isinstance(message.chat, Group) and f"{reader.name} has a new identity" in printed_after(world, message)
 
 
 def kind_of(message):
@@ -92,7 +95,9 @@ def ticks(world):
             detail = f"{reader.name} lacks {message.text} {state}"
             if state == "✓✓" and isinstance(message.chat, Group) and reader in message.chat.members:
                 yield Finding("no tick of a group's message is false", detail)
-            yield Finding(TOLD_RULE, detail)
+            # A group's marks speak of its present members. A former one is named in a line.
+            if f"lost your messages to {reader.name}," not in printed_after(world, message):
+                yield Finding(TOLD_RULE, detail)
 
 
 def histories(world):
