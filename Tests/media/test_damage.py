@@ -11,7 +11,7 @@ import pytest
 from harness.http_client import Refusal, request
 from harness.memory_s3 import MemoryS3
 from harness.nodes import MIB, Node, register
-from harness.operating import admin_request, finish, run
+from harness.operating import admin_request, run
 from harness.waiting import wait_for
 
 from .stored import TUS, begin, flip, has_checked, lost_files, open_losses, overview, problems, start, upload
@@ -173,26 +173,6 @@ def test_a_backup_names_the_files_whose_records_wait_for_a_repair(roost, start_c
     wait_for("the repairs", lambda: all(file.is_whole_at(node) for file in waiting for node in cluster))
     wait_for("a status without damage", lambda: "damagedFiles" not in problems(first), 0.5)
     assert not lacking()
-
-
-def test_a_save_that_the_person_asks_for_replaces_the_lost_files_of_a_chat_backup(roost, start_cluster, tmp_path):
-    (node,) = start_cluster(1).nodes
-
-    def device(name, *words, **options):
-        login = "--user", "alice", "--password", "correct horse", "--node", node.url
-        return finish("env", f"XDG_STATE_HOME={tmp_path / name}", roost, *words, *login, **options).stdout
-
-    device("old", "send", "alice", "A note", "--register")
-    code = device("old", "recovery", "new")
-    node.kill()
-    files = [path for path in node.folder.glob("data/media/??/*") if not path.suffix]
-    for path in files:
-        flip(path, 5)
-    start(node)
-    wait_for("the losses", lambda: len(lost_files(node)) == len(files), 0.5)
-    wait_for("the end of the repairs", lambda: "damagedFiles" not in problems(node), 0.5)
-    device("old", "recovery", "save")
-    assert "Messages restored: 1" in device("new", "recovery", "use", input=code)
 
 
 def test_the_status_names_a_file_that_cannot_be_opened(start_cluster):

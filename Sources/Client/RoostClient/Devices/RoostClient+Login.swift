@@ -112,7 +112,7 @@ extension RoostClient {
             let isLinked = state == .ready
             let others = try await devices().filter { $0.isLinked && !$0.isCurrent && $0.addedAt != nil }
             if isLinked, others.isEmpty, !evenIfLastDevice { throw .lastDevice }
-            if others.isEmpty { try await backUp() }
+            if others.isEmpty { try await backUp(checkingFiles: true) }
             do {
                 if isLinked, !others.isEmpty || hasRecoveryCode {
                     try await changeDevices { try machine?.removeDevice(DeviceID(device)) }

@@ -27,7 +27,14 @@ struct RecoveryCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Show when this device saved its backup.")
         @OptionGroup var options: Options
 
-        func run() async throws { try await options.run { print(try await $0.backupStatus().words) } }
+        func run() async throws {
+            try await options.run { client in
+                let status: RoostClient.BackupStatus = try await client.backupStatus()
+                print(status.words)
+                guard status.savedAt != nil else { return }
+                print("Not checked: whether the server still has all of it. To check and repair: roost recovery save")
+            }
+        }
     }
 
     struct New: AsyncParsableCommand {
@@ -44,7 +51,7 @@ struct RecoveryCommand: AsyncParsableCommand {
     }
 
     struct Save: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Save the backup now.")
+        static let configuration = CommandConfiguration(abstract: "Check and save the backup now.")
         @OptionGroup var options: Options
 
         func run() async throws {
@@ -139,7 +146,8 @@ extension RoostClient.BackupStatus {
     fileprivate var words: String {
         guard hasCode else { return "You have no recovery code. To make one: roost recovery new" }
         let time: String = savedAt.map { "Last saved \($0.words)." } ?? "This device has saved nothing yet."
-        let files: String = filesLeftOut > 0 ? " Files that had expired or did not fit: \(filesLeftOut)." : ""
+        let files: String =
+            filesLeftOut > 0 ? " Files that had expired, were lost or did not fit: \(filesLeftOut)." : ""
         return "\(time) Your backups use \(bytes >> 20) of \(bytesMax >> 20) MiB.\(files)"
     }
 }
