@@ -107,7 +107,7 @@ struct FileMender: Sendable {
     }
 
     private func mend(_ file: FileID, from nodes: [NodeID], owners: Owners, at pace: inout CheckPace) async -> Outcome {
-        guard await settlePicture(file) else { return .open }
+        guard await settlePicture(file, with: nodes) else { return .open }
         let sources: [NodeID] = await learnRecords(of: file, from: nodes)
         guard case .done(let listing) = await store.examine(file, at: &pace) else { return .open }
         guard let fault = store.fault(of: file) else { return .whole }
@@ -118,9 +118,13 @@ struct FileMender: Sendable {
     }
 
     /// Asks whether a picture is still shown, if its listed holds have run out. Returns false while nobody knows.
-    private func settlePicture(_ file: FileID) async -> Bool {
+    private func settlePicture(_ file: FileID, with nodes: [NodeID]) async -> Bool {
         guard let listed = store.listedHolds(of: file), !listed.isKept(at: ExpiryClock.now) else { return true }
         guard let checked = await gateway.prolonged(listed, of: file) else { return false }
+        // Another node may know of a later hold.
+        for node in nodes where !checked.isKept(at: ExpiryClock.now) {
+            guard await gateway.reply(to: .describe(file), of: node)?.answer == .refused(.gone) else { return true }
+        }
         return await store.settle(checked, of: file)
     }
 

@@ -59,7 +59,12 @@ struct FileEvacuation: Sendable {
         let end: ContinuousClock.Instant = question.end(after: .seconds(600))
         // Files stay listed after their transfer. In a fixed order, they could use up the time of each pass.
         let found: RegionStock = try await RegionStock.sum(of: listing.files.shuffled()) { name in
-            let bytes: [UInt8] = try await calls.ask(source, Self.record, name)
+            let bytes: [UInt8]
+            do {
+                bytes = try await calls.ask(source, Self.record, name)
+            } catch let refusal as Denial where refusal.codeName == "UNREADABLE" {
+                return RegionStock(damagedFiles: 1)
+            }
             guard !bytes.isEmpty, let record = try await missing(try StoredFile(decoding: bytes)) else {
                 return RegionStock()
             }

@@ -60,19 +60,20 @@ struct FileSources: Sendable {
         var damaged: [NodeID] = []
         for node in owners + others where merged == nil || owners.contains(node) {
             var answer: MediaAnswer? = await media.reply(to: .describe(file), of: node)?.answer
+            if answer == .refused(.gone) { answered.append(node) }
             // Only `find` tells a file in repair from one that has ended, or whose loss is recorded.
             if answer == .refused(.gone), merged == nil {
                 answer = await media.reply(to: .find(file), of: node)?.answer
             }
-            if answer == .refused(.gone) { answered.append(node) }
             if answer == .refused(.failed) { damaged.append(node) }
             guard case .file(var record)? = answer, record.isRecord(of: file) else { continue }
             if let merged { record.merge(merged) }
             merged = record
             answered.append(node)
         }
-        try requireMajority(of: slot(of: file), among: answered + damaged)
-        if reportsDamage, merged == nil, !damaged.isEmpty {
+        let isUnreadable: Bool = reportsDamage && merged == nil && !damaged.isEmpty
+        try requireMajority(of: slot(of: file), among: isUnreadable ? answered + damaged : answered)
+        if isUnreadable {
             throw Denial(
                 .broken, "UNREADABLE",
                 "no node that answers can read the record of a file: see roost status in its region, then try again")
