@@ -54,8 +54,8 @@ class SignUp(Step):
 
     def start_device(self, world):
         model = world.model
-        if model.holder(self.name) and model.has_gone_back and len(model.regions) > 1:
-            # After a loss, nothing is promised of the region in which a name begins again.
+        if model.holder(self.name) and len(model.regions) > 1:
+            # Nothing is promised of the region in which a name begins again.
             world.sites[self.region].operate("user", "move", self.name, "--region", self.home(model))
         device = world.new_device(self.name)
         device.start(self.home(world.model), "--password", password(world.model.now))
