@@ -97,6 +97,9 @@ struct LossesCommand: AsyncParsableCommand {
                       with the users: passwords, removed devices, blocked people and members of groups
                     """)
             }
+            if answer.losses.contains(where: { !$0.lost.files.isEmpty }) {
+                print("The node's log names the holders of a damaged file. Ask NAME/backup to save the chats again.")
+            }
             print("Restore a backup from before the loss, or go on without the data, and delete any damaged files:")
             Output.line("  roost losses accept \(answer.losses.map(\.id).joined(separator: " "))\(node.suffix)")
         }

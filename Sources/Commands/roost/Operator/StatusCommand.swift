@@ -15,7 +15,7 @@ struct StatusCommand: AsyncParsableCommand {
 
             With --check it prints one sentence for each problem, the worst first. It exits with 0 if nothing has \
             failed, 1 for a warning, 2 if data is lost or users are or will soon be without service, and 3 \
-            if the node gives no answer.
+            if the node gives no answer. A loss of files alone is a warning.
 
             From another machine: roost status --node http://10.0.0.1:7402 --token-file FILE. The node must listen \
             there (--admin-listen), and FILE is a copy of admin-token from its data directory.
