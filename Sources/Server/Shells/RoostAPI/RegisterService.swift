@@ -18,8 +18,8 @@ public protocol RegisterService: Sendable {
     /// This cluster, if it has other regions.
     var ownRegion: ClusterID? { get }
 
-    /// This cluster, also if its other regions were all unlinked.
-    var clusterID: ClusterID? { get }
+    /// The same, but also after the last unlink. Such a cluster still finds no home for a free name.
+    var linkedAs: ClusterID? { get }
 
     /// The other regions of the service.
     var otherRegions: [ClusterID] { get }
@@ -36,7 +36,7 @@ extension RegisterService {
     public var ownRegion: ClusterID? { nil }
 
     /// The own region by default.
-    public var clusterID: ClusterID? { ownRegion }
+    public var linkedAs: ClusterID? { ownRegion }
 
     /// None by default.
     public var otherRegions: [ClusterID] { [] }

@@ -55,7 +55,7 @@ extension RegisterService {
     }
 
     /// The registers of this region.
-    var local: any RegisterService { ownRegion.map { pinned(to: $0) } ?? self }
+    var local: any RegisterService { linkedAs.map { pinned(to: $0) } ?? self }
 
     /// The registers of each other region.
     var abroad: [any RegisterService] { otherRegions.map { pinned(to: $0) } }

@@ -113,10 +113,8 @@ extension AccountAccess {
 
     /// The same for a name without an account. It needs all regions, as a sign-up does.
     func releaseTime(ofFree name: UserName) async throws(Denial) -> WallTime? {
-        // A cluster that has had other regions finds no home for a free name, so the read must name it.
-        let own: any RegisterService = registers.clusterID.map { registers.pinned(to: $0) } ?? registers
         do {
-            let times: [WallTime?] = try await ([own] + registers.abroad).mapSideBySide { region in
+            let times: [WallTime?] = try await registers.everywhere.mapSideBySide { region in
                 guard try await !region.isFenced(name) else { return nil }
                 return try await AccountAccess(registers: region).releaseTime(of: name)
             }

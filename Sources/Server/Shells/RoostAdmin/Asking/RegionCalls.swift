@@ -33,6 +33,9 @@ package final class RegionCalls: Sendable {
 
     package var own: ClusterID { state.withLock { $0.own } }
 
+    /// `nil` if the cluster was never linked to another.
+    package var linkedAs: ClusterID? { state.withLock { $0.regions.isEmpty ? nil : $0.own } }
+
     /// The other regions that are not retired.
     package var others: [Region] {
         state.withLock { state in state.regions.active.filter { [own = state.own] in $0.id != own } }

@@ -20,9 +20,9 @@ struct ShardRegisters: RegisterService {
         get async { await control.read { $0.record?.restoration?.restoredAt } }
     }
 
-    var ownRegion: ClusterID? { otherRegions.isEmpty ? nil : clusterID }
+    var ownRegion: ClusterID? { otherRegions.isEmpty ? nil : linkedAs }
 
-    var clusterID: ClusterID? { control.regionCalls.own }
+    var linkedAs: ClusterID? { control.regionCalls.linkedAs }
 
     var otherRegions: [ClusterID] { control.regionCalls.others.map(\.id) }
 
