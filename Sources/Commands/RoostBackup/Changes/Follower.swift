@@ -33,6 +33,8 @@ public struct Follower {
     public var pacePercent: Int = 100
     /// The target has all changes from before this time; `nil` until the target was read.
     public private(set) var savedAt: WallTime?
+    /// The time in the last head that it has written.
+    public private(set) var headAt: WallTime?
 
     private let backups: any BackupTarget
     private let target: any BackupTarget
@@ -197,6 +199,6 @@ public struct Follower {
         var piece: ChangePiece = last
         piece.round.changes = []
         try await target.write("\(ChangeName(series: piece.position.series))", piece.encode())
-        (head, headDue) = (piece, .now + Self.headPause)
+        (head, headAt, headDue) = (piece, piece.readAt, .now + Self.headPause)
     }
 }

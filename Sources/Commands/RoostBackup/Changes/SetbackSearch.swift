@@ -83,20 +83,6 @@ public struct SetbackSearch: Sendable {
         return Verdict(setback: setback, isNew: true, isUnrecorded: verdict.isUnrecorded, doubt: forgotten)
     }
 
-    /// The warning if the cluster knows of a backup that follows the target's newest one.
-    func lostBackup(in archive: BackupArchive, _ catalog: BackupCatalog, observer: any BackupObserver) async -> String?
-    {
-        // A target that has lost backups before uses their numbers again.
-        guard let last = archive.numbers.first, let time = await cluster.timeOfBackup(last + 1),
-            time > catalog.newest?.time ?? 0
-        else { return nil }
-        let text: String = "\(archive.target) has lost backup \(last + 1), or is an older copy"
-        guard await cluster.isReused(last) else { return "\(text). Check its disk." }
-        // Each of such disks has its own backup of every number, which must not fail the status.
-        observer.remark("\(text), unless disks take turns at this path.")
-        return nil
-    }
-
     private func compareWithRestore(_ former: FormerCluster, _ verdict: inout Verdict) async {
         do {
             guard let seen = try await cluster.timeSeen(of: former.id), seen < former.savedUntil else { return }

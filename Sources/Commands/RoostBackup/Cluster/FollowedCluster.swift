@@ -11,6 +11,14 @@ public enum StampState: Equatable, Sendable {
     case unknown(String)
 }
 
+/// Where a run has saved a backup.
+public enum BackupPlace: Sendable {
+    /// Under the target's present name.
+    case here
+    /// Under another name, so the target was moved or copied.
+    case elsewhere
+}
+
 /// What a cluster's record of losses says of its past. A time is 0 for never.
 public struct LossHistory: Sendable {
     /// When it last found a loss that may have taken registers, and is open.
@@ -35,13 +43,13 @@ public protocol FollowedCluster: Sendable {
     /// Asks its record of losses.
     func lossHistory() async throws -> LossHistory
     /// Stores the stamp of a backup. Returns whether a majority has it.
-    func stamp(_ number: Int, at time: WallTime) async -> Bool
+    func stamp(_ number: Int, at time: WallTime, after previous: WallTime?) async -> Bool
     /// Looks for the stamp of a backup. The time is `nil` if its index is lost.
     func findStamp(_ number: Int, at time: WallTime?) async -> StampState
-    /// The time of the last backup of this number that a run has saved in the target; `nil` if it knows of none.
-    func timeOfBackup(_ number: Int) async -> WallTime?
-    /// Whether several runs have stamped this number for the target.
-    func isReused(_ number: Int) async -> Bool
+    /// Where a run has saved the backup that follows this one; `nil` if it knows of none.
+    func placeOfSuccessor(of index: BackupIndex) async -> BackupPlace?
+    /// The time in the last head that the follower has written to the target; `nil` if it knows of none.
+    func timeOfHead() async -> WallTime?
     /// Stores what a restore has seen. Without a majority or with release 0.7, it stores nothing.
     func stamp(_ former: FormerCluster) async
     /// The ``FormerCluster/savedUntil`` that its restore has seen; `nil` if it has no such stamp.

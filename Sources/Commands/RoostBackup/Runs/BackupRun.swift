@@ -66,10 +66,10 @@ public struct BackupRun: Sendable {
         var archive = try await BackupArchive(target, keys: keys)
         var catalog = try await BackupCatalog(archive)
         try checkPlace(of: facts, in: catalog)
-        let lostBackup: String? = await search?.lostBackup(in: archive, catalog, observer: observer)
-        if let lostBackup { observer.warn(lostBackup) }
+        let loss: TargetLoss? = try await TargetLoss.find(
+            in: archive, catalog, changes: changes, keys: keys, asking: search?.cluster, observer: observer)
         if let last = archive.unindexed.map(\.number).max() {
-            try await settle(last, in: archive, wasSaved: lostBackup != nil)
+            try await settle(last, in: archive, wasSaved: loss == .backup)
             archive = try await BackupArchive(target, keys: keys)
             catalog = try await BackupCatalog(archive)
         }

@@ -71,7 +71,7 @@ struct BackupWriter {
             index.notes?.setback = verdict.setback
             guard verdict.failure == nil else { return }
         }
-        let isStamped: Bool = await search.cluster.stamp(index.number, at: index.time)
+        let isStamped: Bool = await search.cluster.stamp(index.number, at: index.time, after: index.notes?.previous)
         index.notes?.isStamped = isStamped
     }
 

@@ -112,14 +112,12 @@ public struct PruneRun: Sendable {
             var catalog = try await BackupCatalog(archive)
             try check(archive, catalog)
             let saved: ChangeArchive? = if let changes { try await ChangeArchive(changes, keys: keys) } else { nil }
-            let lostBackup: String? = await search?.lostBackup(in: archive, catalog, observer: observer)
+            let loss: TargetLoss? = try await TargetLoss.find(
+                in: archive, catalog, changes: changes, keys: keys, asking: search?.cluster, observer: observer)
             // A dry run takes no lock, so it still sees that of a killed run.
             let hadLock: Bool = await target.followsKilledRun || isDryRun && archive.hasLock
-            var outcome: Outcome = try await prune(archive, saved, &catalog, wasKilled: hadLock && lostBackup == nil)
-            if let lostBackup {
-                observer.warn(lostBackup)
-                outcome.hasFoundDamage = true
-            }
+            var outcome: Outcome = try await prune(archive, saved, &catalog, wasKilled: hadLock && loss != .backup)
+            if loss != nil { outcome.hasFoundDamage = true }
             for backup in catalog.backups where backup.isDamaged && outcome.staying[backup.number] != nil {
                 observer.warn("Backup \(backup.number) needs a file that is damaged or missing.")
                 outcome.hasFoundDamage = true

@@ -8,10 +8,10 @@ extension BackupCommand {
             abstract: "Delete older backups, also on a full target. Later runs keep as many as before.",
             discussion: """
                 It first reads the newest whole backups that stay. It exits with 2 if it finds damage, if a backup \
-                stays that is known to be damaged, or if the target has lost its newest one. It deletes nothing and \
-                exits with 1 while the cluster has an open loss or cannot say whether it has one, while it may be \
-                behind the target, while the newest packs have no index, and after a jump of the clock. It also exits \
-                with 1 if older packs without an index must stay.
+                stays that is known to be damaged, or if the target has lost its newest backup or changes. It deletes \
+                nothing and exits with 1 while the cluster has an open loss or cannot say whether it has one, while it \
+                may be behind the target, while the newest packs have no index, and after a jump of the clock. It also \
+                exits with 1 if older packs without an index must stay.
                 """)
 
         @OptionGroup var options: TargetOptions

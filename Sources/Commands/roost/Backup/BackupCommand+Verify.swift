@@ -40,7 +40,7 @@ extension BackupCommand {
                 let passed: String = """
                     These were read in full, and can be restored:
                     \(listing.table)
-                    Not checked: whether the target has lost newer backups. The next run does that.
+                    Not checked: whether the target has lost newer backups or changes. The next run does that.
                     """
                 try opened.display.result(listing, text: listing.backups.isEmpty ? "No backup has passed." : passed)
                 await tell(damage.filter(\.isLost), of: check, in: archive, on: opened.display)

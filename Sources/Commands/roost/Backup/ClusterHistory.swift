@@ -22,8 +22,9 @@ struct ClusterHistory: FollowedCluster {
         }
     }
 
-    func stamp(_ number: Int, at time: WallTime) async -> Bool {
-        await post("/admin/v1/backup/stamp", BackupStamp(target: target, number: number, at: time)).isStored == true
+    func stamp(_ number: Int, at time: WallTime, after previous: WallTime?) async -> Bool {
+        let stamp: BackupStamp = BackupStamp(target: target, number: number, at: time, after: previous)
+        return await post("/admin/v1/backup/stamp", stamp).isStored == true
     }
 
     func findStamp(_ number: Int, at time: WallTime?) async -> StampState {
@@ -33,13 +34,21 @@ struct ClusterHistory: FollowedCluster {
         return .absent(isForgotten: answer.isStored == nil, unstampedAt: answer.unstampedAtMs ?? 0)
     }
 
-    func timeOfBackup(_ number: Int) async -> WallTime? {
-        let answer: BackupStamp.Answer = await find(BackupStamp(target: target, number: number, at: nil))
-        return answer.isReported == true ? answer.atMs : nil
+    func placeOfSuccessor(of index: BackupIndex) async -> BackupPlace? {
+        let next: BackupStamp = BackupStamp(target: target, number: index.number + 1, at: nil, after: index.time)
+        let answer: BackupStamp.Answer = await find(next)
+        guard answer.isReported == true else { return nil }
+        return answer.isSamePlace == true ? .here : .elsewhere
     }
 
-    func isReused(_ number: Int) async -> Bool {
-        await find(BackupStamp(target: target, number: number, at: nil)).isReused == true
+    func timeOfHead() async -> WallTime? {
+        do {
+            let note: FollowerNote? = try await admin.get("/admin/v1/overview?names=no", as: Overview.self).follower
+            return note?.target == target ? note?.headAtMs : nil
+        } catch {
+            // A node without an overview has no follower, and must still be saved.
+            return nil
+        }
     }
 
     func stamp(_ former: FormerCluster) async {

@@ -86,9 +86,10 @@ struct FollowLoop {
 
     private mutating func report(_ line: String, failure: String? = nil) async {
         guard let savedAt = follower.savedAt else { return show(line) }
-        let report = FollowerReport(
+        var report = FollowerReport(
             target: target, lagMs: UInt32(clamping: WallClock.now.since(savedAt).nanoseconds / 1_000_000),
             savedAtMs: clocks.node + savedAt.since(clocks.own) - clocks.own.since(savedAt), failure: failure)
+        report.headAtMs = follower.headAt
         do {
             let answer: [UInt8] = try await admin.post(Self.reportPath, json: report.shortened)
             clocks = (WallClock.now, try JSONDecoder().decode(FollowerNote.self, from: Data(answer)).atMs)

@@ -18,8 +18,9 @@ extension BackupRunReport {
 extension FollowerReport {
     /// Within the same limits.
     package var shortened: FollowerReport {
-        FollowerReport(
-            target: target?.excerpt(bytesMax: 1024), lagMs: lagMs, savedAtMs: savedAtMs, failure: failure.map(short))
+        var report: FollowerReport = self
+        (report.target, report.failure) = (target?.excerpt(bytesMax: 1024), failure.map(short))
+        return report
     }
 }
 

@@ -15,8 +15,8 @@ package struct BackupStamp: Codable, Equatable, Sendable {
         package var atMs: WallTime?
         /// Whether a run has reported a backup since that time. If not, the stamp's run may have saved nothing.
         package var isReported: Bool?
-        /// Whether several runs have used its number and target.
-        package var isReused: Bool?
+        /// Whether that stamp has the number and the target of the question.
+        package var isSamePlace: Bool?
         /// A refusal would be repeated, and a backup must not wait for a full disk.
         package var failure: String?
 
@@ -27,10 +27,18 @@ package struct BackupStamp: Codable, Equatable, Sendable {
     let place: UInt32
     /// The time of the backup, which outlasts a move of the target; `nil` in a question if the index is lost.
     let atMs: WallTime?
+    /// The time of the backup before it in its target.
+    let afterMs: WallTime?
 
-    package init(target: String, number: Int, at time: WallTime?) {
+    package init(target: String, number: Int, at time: WallTime?, after previous: WallTime? = nil) {
         place = SHA256.hash(Array("\(number) \(target)".utf8)).prefix(4).reduce(0) { $0 << 8 | UInt32($1) }
-        atMs = time
+        (atMs, afterMs) = (time, previous)
+    }
+
+    fileprivate func answers(_ question: BackupStamp) -> Bool {
+        if let time = question.atMs { return atMs == time }
+        if let previous = question.afterMs { return afterMs == previous }
+        return place == question.place
     }
 }
 
@@ -74,11 +82,12 @@ struct BackupStamps: AdminFeature {
 
     private func find(_ stamp: BackupStamp) async throws -> BackupStamp.Answer {
         let stamps: [BackupStamp] = try await registers.record(Record.self, key: Self.key)?.stamps ?? []
-        if let found = stamps.last(where: { stamp.atMs == nil ? $0.place == stamp.place : $0.atMs == stamp.atMs }) {
+        let matches: [BackupStamp] = stamps.filter { $0.answers(stamp) }
+        if let found = matches.last(where: { $0.place == stamp.place }) ?? matches.last {
             let reportedAt: WallTime = try await notes.reportedAt() ?? 0
-            let isReused: Bool = stamps.contains { $0.place == found.place && $0 != found }
             return BackupStamp.Answer(
-                isStored: true, atMs: found.atMs, isReported: reportedAt >= found.atMs ?? 0, isReused: isReused)
+                isStored: true, atMs: found.atMs, isReported: reportedAt >= found.atMs ?? 0,
+                isSamePlace: found.place == stamp.place)
         }
         // Stamps come in the order in which the runs have ended, and by the clocks of several hosts.
         let middle: WallTime? = stamps.count < Self.countMax ? nil : stamps[Self.countMax / 2].atMs
