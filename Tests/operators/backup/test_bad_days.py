@@ -449,7 +449,17 @@ def test_disks_that_take_turns_at_one_path_leave_no_problem(operator, tmp_path):
             disk.rename(operator.target)
         saved = operator.save()
         operator.target.rename(disk)
-    assert "unless disks take turns" in str(saved["warnings"]) and operator.problems() == {}
+    assert "older copy" not in str(saved["warnings"]) and operator.problems() == {}
+
+
+def test_an_older_copy_at_another_path_is_named(operator, tmp_path):
+    operator.save()
+    older = shutil.copytree(operator.target, tmp_path / "older")
+    operator.save()
+    moved = operator.target.rename(tmp_path / "moved")
+    assert "older copy" not in operator.run("backup", "prune", moved).stderr
+    assert "backup 2 was saved at another path" in operator.run("backup", "prune", older).stderr
+    assert operator.problems() == {}
 
 
 def test_a_run_that_fails_after_its_stamp_is_no_lost_backup(operator, tmp_path):

@@ -95,6 +95,24 @@ def test_what_was_ended_stays_ended_when_all_disks_are_lost(own_network, site):
     site.recovery("use", device="next", input=new_code + "\n")
 
 
+def test_a_target_that_has_lost_only_changes_is_noticed_without_the_follower(site):
+    site.begin(1)
+    site.follow()
+    site.stop_following()
+    older = shutil.copytree(site.backups, site.folder / "older")
+    nodes.register(site.node, "alice")
+    site.follow()
+    site.stop_following()
+    site.ask("backup", "prune", site.backups)
+    shutil.rmtree(site.backups)
+    older.rename(site.backups)
+    lost = "has lost what the follower saved last"
+    assert lost in site.ask("backup", "prune", site.backups, code=2).stderr
+    assert lost in str(site.overview()["problems"])
+    assert lost in site.ask("backup", site.backups).stderr
+    assert lost not in site.ask("backup", site.backups).stderr
+
+
 def test_a_bucket_that_is_away_and_a_restart_of_the_only_node_lose_no_change(site):
     site.begin(1)
     with MemoryS3(site.folder) as bucket:
