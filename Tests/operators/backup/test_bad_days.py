@@ -458,7 +458,7 @@ def test_an_older_copy_at_another_path_is_named(operator, tmp_path):
     operator.save()
     moved = operator.target.rename(tmp_path / "moved")
     assert "older copy" not in operator.run("backup", "prune", moved).stderr
-    assert "backup 2 was saved at another path" in operator.run("backup", "prune", older).stderr
+    assert "at another path: it lacks backup 2" in operator.run("backup", "prune", older).stderr
     assert operator.problems() == {}
 
 
@@ -469,6 +469,7 @@ def test_a_run_that_fails_after_its_stamp_is_no_lost_backup(operator, tmp_path):
         bucket.before = lambda asked: asked.command == "PUT" and asked.path.endswith(".index") and 403
         operator.run(*save, code=1)
         bucket.before = lambda _: None
+        operator.save()
         assert operator.result(*save)["warnings"] == []
 
 

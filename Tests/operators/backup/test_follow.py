@@ -97,12 +97,17 @@ def test_what_was_ended_stays_ended_when_all_disks_are_lost(own_network, site):
 
 def test_a_target_that_has_lost_only_changes_is_noticed_without_the_follower(site):
     site.begin(1)
+    site.ask("backup", site.folder / "another disk")
     site.follow()
     site.stop_following()
     older = shutil.copytree(site.backups, site.folder / "older")
     nodes.register(site.node, "alice")
     site.follow()
     site.stop_following()
+    site.ask("backup", "prune", site.backups)
+    assert "at another path: it lacks what the follower" in site.ask("backup", "prune", older).stderr
+    shutil.rmtree(site.backups)
+    (site.folder / "another disk").rename(site.backups)
     site.ask("backup", "prune", site.backups)
     shutil.rmtree(site.backups)
     older.rename(site.backups)

@@ -31,6 +31,12 @@ public struct ChangeArchive: Sendable {
         return (max(lastListed(of: series), piece.position.piece), head)
     }
 
+    /// The time in the newest head; 0 if there are no changes. Throws if that head is unusable.
+    func lastReadAt() async throws -> WallTime {
+        guard let newest = series.first else { return 0 }
+        return try await read(ChangeName(series: newest)).get().readAt
+    }
+
     private func lastListed(of series: Int) -> Int {
         lengths.keys.lazy.filter { $0.series == series }.compactMap(\.piece).max() ?? 0
     }

@@ -33,8 +33,8 @@ public struct Follower {
     public var pacePercent: Int = 100
     /// The target has all changes from before this time; `nil` until the target was read.
     public private(set) var savedAt: WallTime?
-    /// The time in the last head that it has written.
-    public private(set) var headAt: WallTime?
+    /// The time in the last head that it has written, and that of the newest backup then.
+    public private(set) var written: (at: WallTime, after: WallTime)?
 
     private let backups: any BackupTarget
     private let target: any BackupTarget
@@ -43,6 +43,7 @@ public struct Follower {
     private let accounts: any BackupAccounts
     /// The end of the series; `nil` if it must be read from the target.
     private var head: ChangePiece?
+    private var backupAt: WallTime = 0
     private var headDue: ContinuousClock.Instant = .now
     private var checkDue: ContinuousClock.Instant = .now + Self.checkPause.least
     private var checked: ChangePosition = ChangePosition()
@@ -102,6 +103,7 @@ public struct Follower {
             let replay = try await ChangeReplay(survey.saved, after: index, in: archive, extent: .end)
             if let fault = replay.fault { note(fault, after: index) }
             survey.newest = (index, replay)
+            backupAt = index.time
         } catch let file as UnusableFile {
             if file.isLost { damage = (file, number) }
         }
@@ -199,6 +201,6 @@ public struct Follower {
         var piece: ChangePiece = last
         piece.round.changes = []
         try await target.write("\(ChangeName(series: piece.position.series))", piece.encode())
-        (head, headAt, headDue) = (piece, piece.readAt, .now + Self.headPause)
+        (head, written, headDue) = (piece, (piece.readAt, backupAt), .now + Self.headPause)
     }
 }

@@ -11,7 +11,7 @@ public enum StampState: Equatable, Sendable {
     case unknown(String)
 }
 
-/// Where a run has saved a backup.
+/// Where a run or the follower has saved something.
 public enum BackupPlace: Sendable {
     /// Under the target's present name.
     case here
@@ -42,14 +42,14 @@ public protocol FollowedCluster: Sendable {
     func changes(after cursor: [UInt8]) async throws -> ChangeRound
     /// Asks its record of losses.
     func lossHistory() async throws -> LossHistory
-    /// Stores the stamp of a backup. Returns whether a majority has it.
+    /// Stores the stamp of a backup, with `previous` once it is saved. Returns whether a majority has it.
     func stamp(_ number: Int, at time: WallTime, after previous: WallTime?) async -> Bool
     /// Looks for the stamp of a backup. The time is `nil` if its index is lost.
     func findStamp(_ number: Int, at time: WallTime?) async -> StampState
     /// Where a run has saved the backup that follows this one; `nil` if it knows of none.
     func placeOfSuccessor(of index: BackupIndex) async -> BackupPlace?
-    /// The time in the last head that the follower has written to the target; `nil` if it knows of none.
-    func timeOfHead() async -> WallTime?
+    /// The last ``Follower/written`` that it has heard of.
+    func lastHead() async throws -> (at: WallTime, after: WallTime, place: BackupPlace)?
     /// Stores what a restore has seen. Without a majority or with release 0.7, it stores nothing.
     func stamp(_ former: FormerCluster) async
     /// The ``FormerCluster/savedUntil`` that its restore has seen; `nil` if it has no such stamp.

@@ -66,7 +66,7 @@ public struct BackupRun: Sendable {
         var archive = try await BackupArchive(target, keys: keys)
         var catalog = try await BackupCatalog(archive)
         try checkPlace(of: facts, in: catalog)
-        let loss: TargetLoss? = try await TargetLoss.find(
+        let loss: TargetLoss? = await TargetLoss.find(
             in: archive, catalog, changes: changes, keys: keys, asking: search?.cluster, observer: observer)
         if let last = archive.unindexed.map(\.number).max() {
             try await settle(last, in: archive, wasSaved: loss == .backup)
@@ -92,6 +92,9 @@ public struct BackupRun: Sendable {
         new.notes?.setback = setback
         new.notes?.lastChange = try await saved?.end()
         let (index, recheckedBytes): (BackupIndex, Int) = try await save(new, in: archive, &catalog)
+        if index.notes?.isStamped == true, let previous = catalog.newest?.time {
+            _ = await search?.cluster.stamp(number, at: now, after: previous)
+        }
         catalog.add(index)
         var pruning = PruneRun(target, asking: cluster, observer: observer)
         (pruning.change, pruning.changes, pruning.readsNewest) = (change, changes, false)

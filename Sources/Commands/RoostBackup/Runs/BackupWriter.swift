@@ -71,7 +71,7 @@ struct BackupWriter {
             index.notes?.setback = verdict.setback
             guard verdict.failure == nil else { return }
         }
-        let isStamped: Bool = await search.cluster.stamp(index.number, at: index.time, after: index.notes?.previous)
+        let isStamped: Bool = await search.cluster.stamp(index.number, at: index.time, after: nil)
         index.notes?.isStamped = isStamped
     }
 

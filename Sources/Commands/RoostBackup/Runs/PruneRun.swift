@@ -112,7 +112,7 @@ public struct PruneRun: Sendable {
             var catalog = try await BackupCatalog(archive)
             try check(archive, catalog)
             let saved: ChangeArchive? = if let changes { try await ChangeArchive(changes, keys: keys) } else { nil }
-            let loss: TargetLoss? = try await TargetLoss.find(
+            let loss: TargetLoss? = await TargetLoss.find(
                 in: archive, catalog, changes: changes, keys: keys, asking: search?.cluster, observer: observer)
             // A dry run takes no lock, so it still sees that of a killed run.
             let hadLock: Bool = await target.followsKilledRun || isDryRun && archive.hasLock

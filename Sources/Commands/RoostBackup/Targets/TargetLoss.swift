@@ -9,27 +9,31 @@ enum TargetLoss: Equatable {
     static func find(
         in archive: BackupArchive, _ catalog: BackupCatalog, changes: (any BackupTarget)?, keys: Keyring?,
         asking cluster: (any FollowedCluster)?, observer: any BackupObserver
-    ) async throws -> TargetLoss? {
+    ) async -> TargetLoss? {
+        func report(_ loss: TargetLoss, of what: String, savedAt place: BackupPlace) -> TargetLoss? {
+            guard place == .here else {
+                // The original may still exist, so this must not fail the status.
+                observer.remark("\(archive.target) is an older copy of a target at another path: it lacks \(what).")
+                return nil
+            }
+            observer.warn("\(archive.target) has lost \(what), or is an older copy. Check its disk.")
+            return loss
+        }
         // An unusable index has its own warning.
         guard let cluster, let newest = catalog.newest, newest.number == archive.numbers.first else { return nil }
-        let next: Int = newest.number + 1
-        switch await cluster.placeOfSuccessor(of: newest) {
-        case .here?:
-            observer.warn("\(archive.target) has lost backup \(next), or is an older copy. Check its disk.")
-            return .backup
-        case .elsewhere?:
-            // The original may still exist, so this must not fail the status.
-            observer.remark("\(archive.target) is an older copy: backup \(next) was saved at another path.")
-        case nil: break
+        if let place = await cluster.placeOfSuccessor(of: newest) {
+            return report(.backup, of: "backup \(newest.number + 1)", savedAt: place)
         }
-        guard let changes, let written = await cluster.timeOfHead(), written > newest.time else { return nil }
-        let saved: ChangeArchive = try await ChangeArchive(changes, keys: keys)
-        if let series = saved.series.first, case .success(let head) = try await saved.end(of: series).head,
-            head.readAt >= written
-        {
+        do {
+            // The listing comes last, so it has all that the follower has reported.
+            guard let changes, let head = try await cluster.lastHead(), head.at > newest.time,
+                catalog.backups.contains(where: { $0.time == head.after }),
+                try await ChangeArchive(changes, keys: keys).lastReadAt() < head.at
+            else { return nil }
+            return report(.changes, of: "what the follower saved last", savedAt: head.place)
+        } catch {
+            observer.remark("Not checked: whether the target has lost changes. \(error)")
             return nil
         }
-        observer.warn("\(archive.target) has lost what the follower saved last, or is an older copy. Check its disk.")
-        return .changes
     }
 }

@@ -36,19 +36,16 @@ struct ClusterHistory: FollowedCluster {
 
     func placeOfSuccessor(of index: BackupIndex) async -> BackupPlace? {
         let next: BackupStamp = BackupStamp(target: target, number: index.number + 1, at: nil, after: index.time)
-        let answer: BackupStamp.Answer = await find(next)
-        guard answer.isReported == true else { return nil }
-        return answer.isSamePlace == true ? .here : .elsewhere
+        return await find(next).isSamePlace.map { $0 ? .here : .elsewhere }
     }
 
-    func timeOfHead() async -> WallTime? {
-        do {
-            let note: FollowerNote? = try await admin.get("/admin/v1/overview?names=no", as: Overview.self).follower
-            return note?.target == target ? note?.headAtMs : nil
-        } catch {
-            // A node without an overview has no follower, and must still be saved.
-            return nil
+    func lastHead() async throws -> (at: WallTime, after: WallTime, place: BackupPlace)? {
+        struct Part: Decodable {
+            let follower: FollowerNote?
         }
+        let part: Part = try await admin.get("/admin/v1/overview?names=no", as: Part.self)
+        guard let note = part.follower, let head = note.head else { return nil }
+        return (head.atMs, head.afterMs, note.target == target ? .here : .elsewhere)
     }
 
     func stamp(_ former: FormerCluster) async {

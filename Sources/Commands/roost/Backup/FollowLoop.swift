@@ -89,7 +89,7 @@ struct FollowLoop {
         var report = FollowerReport(
             target: target, lagMs: UInt32(clamping: WallClock.now.since(savedAt).nanoseconds / 1_000_000),
             savedAtMs: clocks.node + savedAt.since(clocks.own) - clocks.own.since(savedAt), failure: failure)
-        report.headAtMs = follower.headAt
+        report.head = follower.written.map { FollowerHead(at: $0.at, after: $0.after) }
         do {
             let answer: [UInt8] = try await admin.post(Self.reportPath, json: report.shortened)
             clocks = (WallClock.now, try JSONDecoder().decode(FollowerNote.self, from: Data(answer)).atMs)

@@ -1,5 +1,15 @@
 import RoostCore
 
+/// The last head that a follower has written. A target with the same backup and an earlier head is an older copy.
+package struct FollowerHead: Codable, Equatable, Sendable {
+    /// By the follower's clock.
+    package let atMs: WallTime
+    /// The time of its target's newest backup.
+    package let afterMs: WallTime
+
+    package init(at time: WallTime, after backup: WallTime) { (atMs, afterMs) = (time, backup) }
+}
+
 /// The body of `POST /admin/v1/backup/follower`: how far `roost backup --follow` is.
 package struct FollowerReport: Codable, Sendable {
     /// `nil` says that nobody follows any more.
@@ -8,8 +18,7 @@ package struct FollowerReport: Codable, Sendable {
     package let lagMs: UInt32?
     /// The latest time that the note may name, by the node's clock. The lag alone is too short if the report is slow.
     package let savedAtMs: WallTime?
-    /// The time in the last head that it has written, by its own clock.
-    package var headAtMs: WallTime?
+    package var head: FollowerHead?
     package var failure: String?
 
     package init(target: String? = nil, lagMs: UInt32? = nil, savedAtMs: WallTime? = nil, failure: String? = nil) {
@@ -24,12 +33,11 @@ package struct FollowerNote: Codable, Equatable, Sendable {
     package let target: String?
     /// The target has all changes from before this time.
     package let savedAtMs: WallTime
-    /// A target with an earlier head is an older copy.
-    package let headAtMs: WallTime?
+    package var head: FollowerHead?
     package let failure: String?
 
     package init(_ report: FollowerReport, at time: WallTime) {
-        (atMs, target, headAtMs, failure) = (time, report.target, report.headAtMs, report.failure)
+        (atMs, target, head, failure) = (time, report.target, report.head, report.failure)
         savedAtMs = min(time - .milliseconds(UInt64(report.lagMs ?? 0)), report.savedAtMs ?? time)
     }
 }

@@ -44,7 +44,7 @@ extension RegisterService {
     /// The region that the latest fence names, if it was given up.
     func lostHome(among marks: [HomeMark]) -> ClusterID? {
         guard let last = marks.filter({ $0.stage != .here }).max(by: { $0.precedes($1) }),
-            [.gone, .arriving].contains(last.stage), last.region != ownRegion, !otherRegions.contains(last.region)
+            [.gone, .arriving].contains(last.stage), last.region != linkedAs, !otherRegions.contains(last.region)
         else { return nil }
         return last.region
     }

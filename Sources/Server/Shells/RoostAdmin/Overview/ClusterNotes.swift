@@ -33,7 +33,7 @@ actor ClusterNotes {
     private(set) var backup: LastBackup?
     private(set) var backupRun: BackupRunNote?
     private(set) var follower: FollowerNote?
-    private var followerStoredAt: Instant?
+    private var storedFollower: (note: FollowerNote, at: Instant)?
     private(set) var isBackupKnown: Bool = false
     private(set) var closings: Closings = Closings()
     private var entries: [AuditEntry] = []
@@ -54,9 +54,6 @@ actor ClusterNotes {
             return ClusterChange(atMs: $0.atMs, kind: "operator", text: text)
         }
     }
-
-    /// When a run has last reported a backup.
-    func reportedAt() async throws -> WallTime? { try await registers.record(BackupRecord.self)?.last.atMs }
 
     /// When a release that leaves no stamps has last reported a backup.
     func unstampedAt() async throws -> WallTime? { try await registers.record(BackupRecord.self)?.unstampedAt }
@@ -89,12 +86,18 @@ actor ClusterNotes {
     }
 
     /// A follower reports every few seconds. The register only makes a restart remember that there is one.
-    func store(_ note: FollowerNote) async throws {
-        if follower?.target != note.target || note.target == nil { followerStoredAt = nil }
+    func store(_ reported: FollowerNote) async throws {
+        var note: FollowerNote = reported
+        if follower?.target != note.target || note.target == nil {
+            storedFollower = nil
+        } else if note.head == nil {
+            // A new process has written nothing yet.
+            note.head = follower?.head
+        }
         follower = note
-        guard followerStoredAt.map({ Instant.now.since($0) >= .seconds(30) }) ?? true else { return }
-        try await registers.update(FollowerRecord.self) { $0 = FollowerRecord(note: note) }
-        followerStoredAt = Instant.now
+        guard storedFollower.map({ Instant.now.since($0.at) >= .seconds(30) }) ?? true else { return }
+        try await registers.update(FollowerRecord.self) { [note] in $0 = FollowerRecord(note: note) }
+        storedFollower = (note, Instant.now)
     }
 
     /// Reads the registers if the last reading is older. It waits only briefly, and the reading then goes on alone.
@@ -114,7 +117,7 @@ actor ClusterNotes {
             if backupRun == runBefore { backupRun = run?.note }
             let followed: FollowerNote? = try await registers.record(FollowerRecord.self)?.note
             // Only the node that gets the reports knows better than the register.
-            if followerStoredAt.map({ Instant.now.since($0) >= .seconds(60) }) ?? true {
+            if storedFollower.map({ $0.note != followed && Instant.now.since($0.at) >= .seconds(60) }) ?? true {
                 follower = followed ?? follower
             }
             let before: LastBackup? = backup

@@ -4,7 +4,7 @@ import RoostCore
 import RoostRegisters
 
 /// A run leaves a stamp in the cluster after it has read everything. So data with the stamp descends from that backup.
-package struct BackupStamp: Codable, Equatable, Sendable {
+package struct BackupStamp: Codable, Sendable {
     /// Whether the cluster has a stamp.
     package struct Answer: Codable, Sendable {
         /// `nil` if it is too old to be remembered.
@@ -13,8 +13,6 @@ package struct BackupStamp: Codable, Equatable, Sendable {
         package var unstampedAtMs: WallTime?
         /// The time in the last stamp that matches.
         package var atMs: WallTime?
-        /// Whether a run has reported a backup since that time. If not, the stamp's run may have saved nothing.
-        package var isReported: Bool?
         /// Whether that stamp has the number and the target of the question.
         package var isSamePlace: Bool?
         /// A refusal would be repeated, and a backup must not wait for a full disk.
@@ -27,7 +25,7 @@ package struct BackupStamp: Codable, Equatable, Sendable {
     let place: UInt32
     /// The time of the backup, which outlasts a move of the target; `nil` in a question if the index is lost.
     let atMs: WallTime?
-    /// The time of the backup before it in its target.
+    /// The time of the backup before it in its target; `nil` until the run has written its index.
     let afterMs: WallTime?
 
     package init(target: String, number: Int, at time: WallTime?, after previous: WallTime? = nil) {
@@ -74,7 +72,7 @@ struct BackupStamps: AdminFeature {
 
     private func store(_ stamp: BackupStamp) async throws -> BackupStamp.Answer {
         try await registers.update(Record.self, key: Self.key) { record in
-            let others: [BackupStamp] = record?.stamps.filter { $0 != stamp } ?? []
+            let others: [BackupStamp] = record?.stamps.filter { ($0.place, $0.atMs) != (stamp.place, stamp.atMs) } ?? []
             record = Record(stamps: others.suffix(Self.countMax - 1) + [stamp])
         }
         return BackupStamp.Answer(isStored: true)
@@ -84,10 +82,7 @@ struct BackupStamps: AdminFeature {
         let stamps: [BackupStamp] = try await registers.record(Record.self, key: Self.key)?.stamps ?? []
         let matches: [BackupStamp] = stamps.filter { $0.answers(stamp) }
         if let found = matches.last(where: { $0.place == stamp.place }) ?? matches.last {
-            let reportedAt: WallTime = try await notes.reportedAt() ?? 0
-            return BackupStamp.Answer(
-                isStored: true, atMs: found.atMs, isReported: reportedAt >= found.atMs ?? 0,
-                isSamePlace: found.place == stamp.place)
+            return BackupStamp.Answer(isStored: true, atMs: found.atMs, isSamePlace: found.place == stamp.place)
         }
         // Stamps come in the order in which the runs have ended, and by the clocks of several hosts.
         let middle: WallTime? = stamps.count < Self.countMax ? nil : stamps[Self.countMax / 2].atMs
