@@ -3,12 +3,13 @@
 import json
 import os
 import signal
+import subprocess
 
 import pytest
 
 from harness.nodes import register
-from harness.operating import admin_request, run
-from harness.waiting import wait_for
+from harness.operating import admin_request
+from harness.waiting import PATIENCE, wait_for
 from operators.damage import segments
 from operators.damage.servers import eventually
 from operators.test_losses import losses, operate, start
@@ -99,5 +100,13 @@ def test_a_chat_that_starts_after_the_loss_tells_of_it_once(start_cluster, perso
     register(nodes[0], "carol")
     point.strike()
     # The client connects while the chat looks for Bob, so the notice is both stored and an event.
-    printed = run("env", f"XDG_STATE_HOME={tmp_path / 'alice'}", roost, "chat", "alice", "--to", "bob", "--linger", 2)
-    assert printed.count(NOTICE) == 1, printed
+    words = "env", f"XDG_STATE_HOME={tmp_path / 'alice'}", roost, "chat", "alice", "--to", "bob", "--linger", "2"
+    output = tmp_path / "later.txt"
+    with output.open("wb") as file, subprocess.Popen(words, stdin=subprocess.PIPE, stdout=file) as later:
+        try:
+            wait_for("the notice", lambda: NOTICE in output.read_text())
+            later.stdin.close()
+            assert later.wait(PATIENCE) == 0
+        finally:
+            later.kill()
+    assert output.read_text().count(NOTICE) == 1, output.read_text()

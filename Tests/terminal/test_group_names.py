@@ -1,7 +1,5 @@
 """The chat calls a group by its name wherever it knows it."""
 
-import time
-
 from operators.test_rewinds import CutLogs
 
 
@@ -17,13 +15,13 @@ def hens(person, node):
 
 
 def test_the_line_for_a_missing_message_names_the_group(start_cluster, person):
-    [node] = start_cluster(1, slots=8).nodes
-    alice, bob, carol = hens(person, node)
+    # On one loop, a message expires for all members at once.
+    [node] = start_cluster(1, ["--loops", "1"], slots=8).nodes
+    alice, bob, _ = hens(person, node)
     bob.enter("/quit")
     bob.process.wait()
     alice.enter("/disappear 2s", "gone soon")
-    carol.prints("gone soon")
-    time.sleep(3)
+    alice.prints("expired undelivered")
     bob = person("bob", node, registers=False)
     bob.prints("a message has expired")
     assert "* hens: (a message has expired" in bob.output.read_text()
