@@ -34,9 +34,10 @@ def needs_sender(world, device, message):
 
 
 def has_left_without_devices(reader, message):
-    """Only the reader could tell of that loss, and can no longer write to the group."""
+    """Only the reader could tell of that loss, and can no longer write to the group. A restore's loss needs no reader."""
     has_left = isinstance(message.chat, Group) and reader not in message.chat.members
-    return has_left and not set(message.due[reader]) & set(reader.devices)
+    needs_reader = reader not in message.at_risk or not reader.exists
+    return has_left and needs_reader and not set(message.due[reader]) & set(reader.devices)
 
 
 def printed_after(world, message):
@@ -45,7 +46,17 @@ def printed_after(world, message):
 
 def crosses_identity(world, reader, message):
     """The nodes tell of a new identity only for messages to that person: see the limits in Apps/Encryption.md."""
-    return isinstance(message.chat, Group) and f"{reader.name} has a new identity" in printed_after(world, message)
+    knew_of_it = any(
+        set(earlier.due.get(reader, ())) & set(message.due[reader]) for earlier in world.model.messages
+        if earlier.device == message.device and earlier.time < message.time and reader not in earlier.at_risk)
+    is_told = f"{reader.name} has a new identity" in printed_after(world, message)
+    return isinstance(message.chat, Group) and is_told and not knew_of_it
+
+
+def is_named_as_former_member(world, reader, message):
+    """A group's marks speak of its present members. After a restore, a line names a former one."""
+    is_named = f"lost your messages to {reader.name}," in printed_after(world, message)
+    return isinstance(message.chat, Group) and reader in message.at_risk and is_named
 
 
 def kind_of(message):
@@ -95,8 +106,7 @@ def ticks(world):
             detail = f"{reader.name} lacks {message.text} {state}"
             if state == "✓✓" and isinstance(message.chat, Group) and reader in message.chat.members:
                 yield Finding("no tick of a group's message is false", detail)
-            # A group's marks speak of its present members. A former one is named in a line.
-            if f"lost your messages to {reader.name}," not in printed_after(world, message):
+            if not is_named_as_former_member(world, reader, message):
                 yield Finding(TOLD_RULE, detail)
 
 

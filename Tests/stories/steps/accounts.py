@@ -21,7 +21,7 @@ class SignUp(Step):
         return model.serves(self.region) and is_free
 
     def home(self, model):
-        """A released name begins again in its last home."""
+        """A released name may begin again in its last home. The step moves it there if it does not."""
         return model.holder(self.name).home if model.state(self.name) == "released" else self.region
 
     def urge(self, model):
@@ -55,7 +55,6 @@ class SignUp(Step):
     def start_device(self, world):
         model = world.model
         if model.holder(self.name) and len(model.regions) > 1:
-            # Nothing is promised of the region in which a name begins again.
             world.sites[self.region].operate("user", "move", self.name, "--region", self.home(model))
         device = world.new_device(self.name)
         device.start(self.home(world.model), "--password", password(world.model.now))
