@@ -188,7 +188,7 @@ public struct Admission: Sendable {
     /// the mailbox. So it counts as a release, unless the operator gives the name back. It comes before the
     /// account, so that none exists without it.
     private func noteLossOfMover(_ name: UserName) async throws {
-        guard let own = registers.ownRegion else { return }
+        guard let own = registers.linkedAs else { return }
         let key: Address = Address(name).part(.released)
         _ = try await ([own] + registers.otherRegions).mapSideBySide { region in
             let home: any RegisterService = registers.pinned(to: region)
