@@ -55,7 +55,9 @@ actor ClusterSurveyor {
         return await task.value
     }
 
-    func forgetLatest() {
+    /// A survey that is under way may have read the notes already, so it is forgotten too.
+    func forgetLatest() async {
+        _ = await running?.value
         latest = nil
     }
 
