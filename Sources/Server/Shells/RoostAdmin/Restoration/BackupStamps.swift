@@ -4,7 +4,7 @@ import RoostCore
 import RoostRegisters
 
 /// A run leaves a stamp in the cluster after it has read everything. So data with the stamp descends from that backup.
-package struct BackupStamp: Codable, Sendable {
+package struct BackupStamp: Codable, Equatable, Sendable {
     /// Whether the cluster has a stamp.
     package struct Answer: Codable, Sendable {
         /// `nil` if it is too old to be remembered.
