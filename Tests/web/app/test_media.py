@@ -3,8 +3,6 @@
 import io
 import wave
 
-from harness.waiting import wait_for
-
 from . import films, photos, playing
 from .photos import Image
 from .review import review
@@ -190,22 +188,17 @@ def test_a_video_plays_in_parts(world):
     jonas.attach(path)
     jonas.say("")
     mira.wait_for_worker()
-    begun, _ = playing.watch_and_jump(mira, seconds)
+    with mira.page.expect_request("**/v1/media/*") as asked:
+        begun, _ = playing.watch_and_jump(mira, seconds)
     assert begun < 1e9, "the page has asked for the whole file"
     mira.press("Escape")
+    # The player asks for parts until its dialog is removed.
+    mira.until("!document.querySelector('.viewer')")
 
-    with mira.page.expect_request("**/v1/media/*") as asked:
-        mira.click(".tile")
-    mira.press("Escape")
-    # A late request of the closed player can make him upload the file before she looks again.
-    held = []
-    jonas.page.route("**/v1/media", lambda route: held.append(route), times=1)
-    jonas.api("DELETE", asked.value.url.split("/v1/")[1])
-    mira.click(".tile")
-    mira.see(".viewer", "no longer has this file")
+    world.delete_file(jonas, asked.value.url.rpartition("/")[2])
     with jonas.page.expect_request(lambda request: request.method == "PATCH"):
-        wait_for("his upload", lambda: jonas.page.wait_for_timeout(50) or held)
-        held[0].continue_()
+        mira.click(".tile")
+        assert "no longer has this file" in mira.until("document.querySelector('.viewer [role=alert]')?.textContent")
 
 
 def test_pictures_of_people_and_groups(world):

@@ -113,7 +113,7 @@ def test_an_expired_file_comes_back_from_its_sender(world):
     jonas.see(".file", "plan.txt")
     newest = "document.querySelector('.app').home.list[0].last"
     file_id = mira.page.evaluate(f"btoa(String.fromCharCode(...{newest}.file.id))")
-    mira.api("DELETE", "media/" + file_id.translate(str.maketrans("+/", "-_", "=")))
+    world.delete_file(mira, file_id.translate(str.maketrans("+/", "-_", "=")))
     jonas.push("Save plan.txt")
     jonas.until(f"{newest}.fileState === 'back'")
     with jonas.page.expect_download() as download:

@@ -1,5 +1,6 @@
 """A cluster, a Chromium, and the people who use them. Installs what it needs from PyPI."""
 
+import base64
 import contextlib
 import functools
 import json
@@ -141,6 +142,16 @@ class World(contextlib.ExitStack):
                 page.goto((HERE / "eggs.svg").as_uri())
                 page.screenshot(path=path)
         return path
+
+    def delete_file(self, uploader, file):
+        """An upload and a deletion wait for two owners, and the third one serves what it has."""
+        def copies():
+            name = base64.urlsafe_b64decode(file + "=").hex()
+            return [any(node.folder.glob(f"data/media/??/{name}")) for node in self.nodes]
+
+        until("all copies of the file", lambda: all(copies()))
+        uploader.api("DELETE", f"media/{file}")
+        until("no copy of the file", lambda: not any(copies()))
 
     def revive(self):
         """Starts the nodes that are down."""
