@@ -132,6 +132,11 @@ def file_id(path):
     return base64.urlsafe_b64encode(digests.digest()).decode().rstrip("=")
 
 
+def copies(cluster, file):
+    name = base64.urlsafe_b64decode(file + "=").hex()
+    return [path for node in cluster if (path := node.folder / "data/media" / name[:2] / name).exists()]
+
+
 def random_file(folder, count):
     """A new file of random bytes."""
     path = pathlib.Path(folder) / f"{count}-{time.monotonic_ns()}"

@@ -10,9 +10,10 @@ import pytest
 
 from harness import nodes, regions
 from harness.certificates import Authority
+from harness.nodes import copies
 from harness.waiting import PATIENCE, wait_for
 from media.stored import has_checked
-from operators.restoring.case import TUS, admin, ask, copies, upload
+from operators.restoring.case import TUS, admin, ask, upload
 from operators.single_sign_on.provider import CLIENT, SECRET, Provider
 from operators.test_rewinds import CutLogs
 from push.device import frame

@@ -6,8 +6,9 @@ import time
 
 from harness import nodes
 from harness.regions import wait_until_linked
+from harness.nodes import copies
 from harness.waiting import PATIENCE, wait_for
-from operators.restoring.case import ask, copies, upload
+from operators.restoring.case import ask, upload
 
 from .globe import Globe, person
 

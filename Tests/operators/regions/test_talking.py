@@ -13,10 +13,11 @@ import pytest
 
 from harness import nodes, regions
 from harness.certificates import Authority
+from harness.nodes import copies
 from harness.operating import admin_request
 from harness.people import Chat
 from harness.waiting import wait_for
-from operators.restoring.case import admin, ask, copies, upload
+from operators.restoring.case import admin, ask, upload
 from operators.single_sign_on.provider import CLIENT, SECRET, Provider
 from push.device import Device, frame, take
 from push.services import Service, encode

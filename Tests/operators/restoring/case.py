@@ -44,11 +44,6 @@ def admin(node: nodes.Node, path: str, body: Any = None) -> Any:
     return answer.json if answer.status < 300 else answer.json["error"]["code"]
 
 
-def copies(cluster: list[nodes.Node], file: str) -> list[pathlib.Path]:
-    name = base64.urlsafe_b64decode(file + "=").hex()
-    return [path for node in cluster if (path := node.folder / "data/media" / name[:2] / name).exists()]
-
-
 def upload(node: nodes.Node, token: str, path: pathlib.Path, days: int = 30) -> str:
     file = nodes.file_id(path)
     metadata = f"id {base64.b64encode(file.encode()).decode()},days {base64.b64encode(b'%d' % days).decode()}"
@@ -103,7 +98,7 @@ class Case(unittest.TestCase):
         """Uploads a file to all of its owners."""
         path = nodes.random_file(self.folder, length)
         file = upload(self.nodes[0], token, path)
-        wait_for("all copies", lambda: len(copies(self.nodes, file)) == min(3, len(self.nodes)))
+        wait_for("all copies", lambda: len(nodes.copies(self.nodes, file)) == min(3, len(self.nodes)))
         return file, path.read_bytes()
 
     def expect_file(self, token: str, file: str, content: bytes) -> None:

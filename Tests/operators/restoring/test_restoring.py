@@ -12,10 +12,11 @@ import pytest
 from harness import build, nodes
 from harness.memory_s3 import MemoryS3
 from harness.pebble import Pebble
+from harness.nodes import copies
 from harness.waiting import wait_for
 from operators.setup.hosts import Host
 
-from .case import Case, admin, ask, connect, copies, upload
+from .case import Case, admin, ask, connect, upload
 
 BACKUP = {"origin": "11111111-2222-4333-8444-555555555555", "generation": 0, "backupAtMs": 1000}
 ACCOUNT = {"name": "late", "password": "correct horse"}

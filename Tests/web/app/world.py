@@ -1,6 +1,5 @@
 """A cluster, a Chromium, and the people who use them. Installs what it needs from PyPI."""
 
-import base64
 import contextlib
 import functools
 import json
@@ -145,13 +144,9 @@ class World(contextlib.ExitStack):
 
     def delete_file(self, uploader, file):
         """An upload and a deletion wait for two owners, and the third one serves what it has."""
-        def copies():
-            name = base64.urlsafe_b64decode(file + "=").hex()
-            return [any(node.folder.glob(f"data/media/??/{name}")) for node in self.nodes]
-
-        until("all copies of the file", lambda: all(copies()))
+        until("all copies of the file", lambda: len(nodes.copies(self.nodes, file)) == 3)
         uploader.api("DELETE", f"media/{file}")
-        until("no copy of the file", lambda: not any(copies()))
+        until("no copy of the file", lambda: not nodes.copies(self.nodes, file))
 
     def revive(self):
         """Starts the nodes that are down."""

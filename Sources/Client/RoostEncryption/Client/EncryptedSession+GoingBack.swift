@@ -74,7 +74,7 @@ extension EncryptedSession {
     }
 
     mutating func takeLostIdentities(_ lost: [VerifiedPerson], from writer: Reader) {
-        guard writer.user == user, keys.ownChain.keys(of: writer.device) != nil else { return }
+        guard isListedOwn(writer) else { return }
         // This device has seen the end of an identity that it lists before the latest.
         for entry in lost
         where entry.user != user && people[entry.user]?.history.identities.dropLast().contains(entry.identity) != true {

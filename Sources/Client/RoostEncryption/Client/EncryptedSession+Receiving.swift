@@ -110,9 +110,9 @@ extension EncryptedSession {
         switch content {
         case .answer: break
         case .unknown where incoming.isControl: break
-        case .blocks where incoming.writer.user != user || keys.ownChain.keys(of: incoming.writer.device) == nil: break
+        case .blocks where !isListedOwn(incoming.writer): break
         // Its content would count as that of the device that wrote the unread message.
-        case .resent where incoming.writer.user == user && keys.ownChain.keys(of: incoming.writer.device) == nil: break
+        case .resent where incoming.writer.user == user && !isListedOwn(incoming.writer): break
         case .verified(let marks): takeVerifiedMarks(marks, from: incoming.writer)
         case .lostIdentities(let lost): takeLostIdentities(lost, from: incoming.writer)
         case .groupKeys(let groupKeys):
@@ -125,6 +125,8 @@ extension EncryptedSession {
             noteTalk(incoming.place, now: now)
         }
     }
+
+    func isListedOwn(_ writer: Reader) -> Bool { writer.user == user && keys.ownChain.keys(of: writer.device) != nil }
 
     /// Remembers who must be told of changed devices. What another own device writes accepts its recipient here too.
     private mutating func noteTalk(_ place: Incoming.Place, now: WallTime) {

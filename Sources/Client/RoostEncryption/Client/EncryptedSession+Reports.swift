@@ -87,10 +87,12 @@ extension EncryptedSession {
         return finish()
     }
 
-    /// Gives a line to each message that has come before this device was linked.
+    /// Gives a line to each message that has come before this device was linked. It keeps the place for a repair.
     mutating func showEarlyMessages() {
-        for waiting in unread where !waiting.incoming.isControl && waiting.incoming.place.from != user {
-            if let id = waiting.message { output.transaction.append(.waitedForLink(waiting.incoming.place, id)) }
+        let line: (Incoming.Place, MessageID) -> Action =
+            keys.ownChain.index(adding: keys.own.device) == 0 ? Action.waitedForLink : Action.waiting
+        for waiting in unread where !waiting.incoming.isControl {
+            if let id = waiting.message { output.transaction.append(line(waiting.incoming.place, id)) }
         }
     }
 }

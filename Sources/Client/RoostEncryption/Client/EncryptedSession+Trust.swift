@@ -101,7 +101,7 @@ extension EncryptedSession {
     }
 
     mutating func takeVerifiedMarks(_ marks: [VerifiedPerson], from writer: Reader) {
-        guard writer.user == user, isListed, keys.ownChain.keys(of: writer.device) != nil else { return }
+        guard isListed, isListedOwn(writer) else { return }
         for mark in marks where people[mark.user]?.isVerified != true { trust(mark.identity, of: mark.user) }
     }
 }
