@@ -34,7 +34,7 @@ def needs_sender(world, device, message):
 
 
 def has_left_without_devices(reader, message):
-    """Only the reader could tell of that loss, and can no longer write to the group. A restore's loss needs no reader."""
+    """Only the reader could tell of that loss, and can no longer write to the group. A restore is noticed anyway."""
     has_left = isinstance(message.chat, Group) and reader not in message.chat.members
     needs_reader = reader not in message.at_risk or not reader.exists
     return has_left and needs_reader and not set(message.due[reader]) & set(reader.devices)

@@ -118,6 +118,35 @@ def test_a_target_that_has_lost_only_changes_is_noticed_without_the_follower(sit
     assert lost not in site.ask("backup", site.backups).stderr
 
 
+def test_a_follower_that_starts_on_an_older_copy_warns(site):
+    site.begin(1)
+    site.follow()
+    site.stop_following()
+    older = shutil.copytree(site.backups, site.folder / "older")
+    site.follow()
+    site.stop_following()
+    shutil.rmtree(site.backups)
+    older.rename(site.backups)
+    site.follow()
+    assert "or is an older copy" in str(site.overview()["problems"])
+
+
+def test_disks_that_take_turns_under_the_follower_each_get_all_changes(site):
+    site.begin(1)
+    site.follow()
+    site.stop_following()
+    first = site.backups.rename(site.folder / "first")
+    site.follow()
+    nodes.register(site.node, "alice")
+    site.wait_until_saved()
+    site.backups.rename(site.folder / "second")
+    first.rename(site.backups)
+    nodes.register(site.node, "bobby")
+    site.wait_until_saved()
+    site.restore()
+    assert set(site.users()) == {"alice", "bobby"}
+
+
 def test_a_bucket_that_is_away_and_a_restart_of_the_only_node_lose_no_change(site):
     site.begin(1)
     with MemoryS3(site.folder) as bucket:

@@ -15,6 +15,9 @@ public struct ChangeArchive: Sendable {
         ) { $1 }
     }
 
+    /// For reading single files.
+    init(unlisted target: any BackupTarget, keys: Keyring?) { (self.target, self.keys, lengths) = (target, keys, [:]) }
+
     /// The newest first.
     var series: [Int] { Set(lengths.keys.map(\.series)).sorted(by: >) }
 

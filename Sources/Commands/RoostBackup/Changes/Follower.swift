@@ -33,7 +33,7 @@ public struct Follower {
     public var pacePercent: Int = 100
     /// The target has all changes from before this time; `nil` until the target was read.
     public private(set) var savedAt: WallTime?
-    /// The time in the last head that it has written, and that of the newest backup then.
+    /// The time in the last head that it has written or continued, and that of the newest backup then.
     public private(set) var written: (at: WallTime, after: WallTime)?
 
     private let backups: any BackupTarget
@@ -48,7 +48,7 @@ public struct Follower {
     private var checkDue: ContinuousClock.Instant = .now + Self.checkPause.least
     private var checked: ChangePosition = ChangePosition()
     private var catchUp: CatchUp?
-    private var damage: (file: UnusableFile, backup: Int)?
+    private var damage: (text: String, backup: Int)?
     /// The loss for which it has asked for a backup, and that for which it has got one.
     private var losses: (asked: WallTime, answered: WallTime) = (0, 0)
 
@@ -63,11 +63,12 @@ public struct Follower {
     /// Says that the newest backup is from after the last step, whatever the clocks say.
     public mutating func hasBackedUp() { losses.answered = losses.asked }
 
-    /// The file that it has last found missing or damaged since the previous call.
-    public mutating func takeDamage() -> UnusableFile? { damage.take()?.file }
+    /// What it has last found missing or damaged since the previous call.
+    public mutating func takeDamage() -> String? { damage.take()?.text }
 
     /// Reads the cluster once, and saves what is new.
     public mutating func step(now: () -> WallTime) async throws -> Step {
+        if let series = head?.position.series, .now >= checkDue, try await !hasOwnHead(of: series) { head = nil }
         if head == nil { try await resume() }
         guard var piece = head else { return try await beginSeries(now: now) }
         if catchUp == nil, .now >= checkDue, try await !canRestore(upTo: piece.position) {
@@ -101,25 +102,33 @@ public struct Follower {
             let index: BackupIndex = try await archive.index(number)
             if let absent = archive.absences(in: index).first { throw absent }
             let replay = try await ChangeReplay(survey.saved, after: index, in: archive, extent: .end)
+            if let base = replay.laterBase { (savedAt, damage) = (index.time, ("Backup \(base) is missing.", number)) }
             if let fault = replay.fault { note(fault, after: index) }
             survey.newest = (index, replay)
             backupAt = index.time
         } catch let file as UnusableFile {
-            if file.isLost { damage = (file, number) }
+            if file.isLost { damage = ("\(file)", number) }
         }
         return survey
     }
 
     private mutating func note(_ file: UnusableFile, after index: BackupIndex) {
         savedAt = index.time
-        if file.isLost { damage = (file, index.number) }
+        if file.isLost { damage = ("\(file)", index.number) }
+    }
+
+    /// Another disk or an older copy has the same names, but its series does not end at this follower's cursor.
+    private func hasOwnHead(of series: Int) async throws -> Bool {
+        let unlisted: ChangeArchive = ChangeArchive(unlisted: target, keys: keys)
+        guard case .success(let stored) = try await unlisted.read(ChangeName(series: series)) else { return false }
+        return stored.readAt == written?.at
     }
 
     /// Whether the target lists all that a restore needs, and the next few pieces in turn are whole.
     private mutating func canRestore(upTo end: ChangePosition) async throws -> Bool {
         let survey: Survey = try await survey()
         let (archive, saved): (BackupArchive, ChangeArchive) = (survey.archive, survey.saved)
-        guard let (index, replay) = survey.newest, replay.fault == nil else { return false }
+        guard let (index, replay) = survey.newest, replay.fault == nil, replay.laterBase == nil else { return false }
         let noted: ChangePosition = try await archive.lastChange(before: index.number)
         let start: ChangePosition = max(checked, noted, ChangePosition(series: end.series))
         let due: [ChangeName] = saved.names(upTo: end).filter { $0.piece != nil && $0.position > start }
@@ -141,10 +150,17 @@ public struct Follower {
         try await target.unlock()
         try await target.lock()
         let survey: Survey = try await survey()
-        guard let (index, replay) = survey.newest, let series = survey.saved.series.first else { return }
+        guard let (index, replay) = survey.newest else { return }
         // A listing does not show the damage that a reading has found.
         savedAt = max(index.time, min(savedAt ?? .highest, replay.savedAt ?? 0))
-        guard replay.fault == nil, replay.laterBase == nil, index.key == keys?.active,
+        guard replay.fault == nil, replay.laterBase == nil, index.key == keys?.active else { return }
+        // Its next report replaces the cluster's note, so no run could find this later.
+        if let last = try await cluster.lastHead(), last.place == .here, last.after == index.time,
+            try await survey.saved.lastReadAt() < last.at
+        {
+            damage = ("\(target) has lost changes after backup \(index.number), or is an older copy.", index.number)
+        }
+        guard let series = survey.saved.series.first,
             case (let last, .success(var piece)) = try await survey.saved.end(of: series), piece.savedAt != 0,
             piece.key == index.key, piece.round.cluster == index.facts.cluster
         else { return }
@@ -152,7 +168,7 @@ public struct Follower {
         piece.position.piece = last
         // That last one may be pruned by now, and its number must not be used again.
         guard try await survey.archive.highestChange() <= piece.position else { return }
-        (head, headDue) = (piece, .now)
+        (head, written, headDue) = (piece, (piece.readAt, backupAt), .now)
     }
 
     private mutating func beginSeries(now: () -> WallTime) async throws -> Step {
@@ -187,8 +203,8 @@ public struct Follower {
         head = nil
         var piece: ChangePiece = next
         let name = ChangeName(series: piece.position.series)
-        guard try await target.length(of: "\(name)") != nil else {
-            throw BackupError.target("\(target)", reason: "\(name) is gone. Check that the disk is mounted")
+        guard try await hasOwnHead(of: name.series) else {
+            throw BackupError.target("\(target)", reason: "\(name) is gone or replaced. Check that the disk is mounted")
         }
         if !piece.round.changes.isEmpty {
             piece.position.piece += 1

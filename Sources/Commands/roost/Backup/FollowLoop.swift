@@ -19,7 +19,7 @@ struct FollowLoop {
     /// Until then, a failure is a wrong option, unless the node itself tells of an outage.
     private var hasWorked: Bool = false
     private var lastLine: String?
-    private var lastDamage: UnusableFile?
+    private var lastDamage: String?
     /// When the last report was answered, the node's clock showed at least `node`.
     private var clocks: (own: WallTime, node: WallTime) = (0, 0)
 
@@ -48,8 +48,8 @@ struct FollowLoop {
                 }
             }
             // Only now, because a backup ends the earlier warnings in the cluster's status.
-            if let file = follower.takeDamage(), exchange(&lastDamage, with: file) != file {
-                await warn("\(file) The follower saves the present state again. Check the target's disk.")
+            if let text = follower.takeDamage(), exchange(&lastDamage, with: text) != text {
+                await warn("\(text) The follower saves the present state again. Check the target's disk.")
             }
         }
     }
