@@ -1,6 +1,5 @@
 import { slotsMax } from "../encryption/body.js";
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
-import { headAfterAdding } from "../encryption/chain.js";
 import { contentBytesMax, openContent, readContent } from "../encryption/content.js";
 import { states } from "../encryption/report.js";
 import { copyLifetimeMs, incomplete, takeLeftOut } from "./copies.js";
@@ -48,10 +47,8 @@ export function keepUnread(state, incoming, message) {
  */
 export function showInstead(state, incoming, type, message) {
     const { place, kind, isEarly } = incoming;
-    const chain = state.contacts.get(state.user)?.chain;
-    // Nobody repairs a message to a former identity, so one that the account has seen needs no place.
-    const mayCome = state.isListed && chain && headAfterAdding(chain, state.own.device) !== chain.heads[1];
-    if (kind !== "CONTROL" && (mayCome || !isEarly || !state.isSeen(place))) state.show(place, { type }, message);
+    if (kind !== "CONTROL" && !(isEarly && state.isSeen(place))) state.show(place, { type }, message);
+    else if (type === "waiting" && !kind) state.updates.push({ type: "keepPlace", place, message });
     if (type === "lost" && message) report(state, incoming, states.lost, message);
 }
 

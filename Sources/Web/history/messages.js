@@ -70,6 +70,18 @@ export class Messages {
         for (const change of early?.changes ?? []) await this.#change(change);
     }
 
+    /**
+     * Reserves a key for a message that has no line while it waits for its repair.
+     *
+     * @param {import("./entry.js").Place} place
+     * @param {string} [message]
+     */
+    async keepPlace({ chat, author }, message) {
+        const key = await result(this.#entries.add({}));
+        this.#entries.delete(key);
+        this.#payloads.put(key, `@ ${chat} ${message} ${author}`);
+    }
+
     /** @param {Message} message It has come a second time. Its author now watches the receipts of this place. */
     async #move({ chat, author, message, origin, received, atMs }) {
         const entry = (await this.#store.named(message, chat)).find((one) => one.author === author);
@@ -197,6 +209,8 @@ export class Messages {
             await this.#store.put(whole);
             return this.#marks.settle(whole);
         }
+        const key = await result(this.#payloads.get(`@ ${message.chat} ${message.message} ${message.author}`));
+        if (key) Object.assign(entry, { key });
         const { received } = message;
         const isSeen = received !== undefined && received[2] <= (chat.seen[streamOf(received)] ?? 0);
         if (unread && !isSeen) chat.unread++;

@@ -109,7 +109,7 @@ export class Store {
         const whole = { ...entry, key };
         this.#changed.set(key, whole);
         const chat = await this.chat(entry.chat);
-        chat.last = whole;
+        if (!chat.last || chat.last.key < key) chat.last = whole;
         chat.writers &&= writersAfter(chat.writers, entry);
         if (["linkMade", "linkRevoked"].includes(entry.event?.event)) chat.linkVersion = entry.event.version;
         return whole;

@@ -18,8 +18,9 @@ scenario("a linked device reads and writes, and a removed one gets no slot", asy
     await link(alice, tablet);
     await until("bob was told", () => bob.device.state.readers(alice.name).length === 2);
     await tell(bob, alice.name, "to both", alice, tablet);
-    const early = [bob, alice].map((reader) => reader.got("text")[0].message);
-    same(tablet.got("waiting").map(({ message }) => message).sort(), early.sort(), "lines for `hello` and `before`");
+    same(tablet.got("waiting").map(({ message }) => message), [alice.got("text")[0].message], "a line for `before`");
+    const places = tablet.updates.filter(({ type }) => type === "keepPlace");
+    same(places.map(({ message }) => message), [bob.got("text")[0].message], "a place for `hello`");
     await tell(tablet, bob.name, "from the tablet", bob, alice);
     await tell(alice, alice.name, "a note", tablet);
 

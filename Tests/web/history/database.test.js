@@ -5,7 +5,7 @@ import { states } from "../../../Sources/Web/encryption/report.js";
 import { answerFileRequest } from "../../../Sources/Web/files/requests.js";
 import { Database, DatabaseClosed } from "../../../Sources/Web/history/database.js";
 import { openDatabase } from "../../../Sources/Web/history/schema.js";
-import { completed } from "../../../Sources/Web/history/transaction.js";
+import { completed, result } from "../../../Sources/Web/history/transaction.js";
 import { same, test } from "../suite.js";
 
 const account = { user: "mira", device: "7" };
@@ -70,6 +70,19 @@ if (typeof document !== "undefined") {
             ...[1, 2, 3, 4, 6, 7, 8, 11].map((n) => received(n)),
         ]);
         same(await texts(database), [3, 8, 4, 6, 7, 11].map((n) => `message ${n}`));
+    }));
+
+    test("a repaired message without a line takes the place that was kept", () => withDatabase(async (database) => {
+        const [{ place }, { message }] = received(1);
+        await save(database, [{ type: "keepPlace", place, message: message?.message }, received(2)]);
+        same(await texts(database), ["message 2"]);
+        const sample = await (await fetch(new URL("../../released/records/browser-place", import.meta.url))).json();
+        await database.change(async (_, transaction) => {
+            same(await result(transaction.objectStore("payloads").get(sample.key)), sample.value);
+        });
+        await save(database, received(1));
+        same(await texts(database), ["message 1", "message 2"]);
+        same((await database.chats())[0].last?.text, "message 2");
     }));
 
     test("stored marks of copies open, and have a limit", () => withDatabase(async (database) => {

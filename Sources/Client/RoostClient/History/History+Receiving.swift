@@ -120,12 +120,12 @@ extension History {
         try run(
             """
             INSERT INTO message (
-                conversation, author, time, hash, stream, number, status, origin, originNumber, sentOn, sentNumber)
-            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+                id, conversation, author, time, hash, stream, number, status, origin, originNumber, sentOn, sentNumber)
+            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
             """,
             [
-                arrival.conversation, arrival.author, arrival.time, hash?.data, stream,
-                Int64(remote: arrival.position.number), status?.rawValue, origin, originNumber,
+                try KeptPlaces(self).take(hash, arrival), arrival.conversation, arrival.author, arrival.time,
+                hash?.data, stream, Int64(remote: arrival.position.number), status?.rawValue, origin, originNumber,
                 arrival.origin?.key.column, arrival.origin.map { Int64(remote: $0.number) },
             ])
         return db.lastInsertedRowID

@@ -66,7 +66,5 @@ struct EarlierMessages {
             || !history.rows("SELECT 1 FROM message WHERE hash = ? AND author = ?", [hash.data, arrival.author]).isEmpty
     }
 
-    private func name(_ hash: MessageID, _ arrival: Arrival) -> String {
-        "earlier \(arrival.conversation) \(arrival.author) \(hash.data.base64EncodedString())"
-    }
+    private func name(_ hash: MessageID, _ arrival: Arrival) -> String { "earlier \(arrival.key(of: hash))" }
 }

@@ -40,6 +40,7 @@ extension RoostClient {
             }
         case .waiting(let place, let hash):
             try history.receive(entry: .waiting, hash: hash, Arrival(place, reader: user))
+        case .keepPlace(let place, let hash): try KeptPlaces(history).keep(hash, Arrival(place, reader: user))
         case .lost(let place, let hash):
             try history.receive(entry: .unreadable, hash: hash, Arrival(place, reader: user))
         case .missed(let conversation, let count): try history.receiveGap(of: count, in: conversation.text)

@@ -52,7 +52,8 @@ extension DeviceMachine {
                 }
                 step.history.append(.show(message, isRead: isSeen(message.place)))
             case .waiting(let place, let id): step.history.append(.waiting(place, id))
-            case .waitedForLink(let place, let id): if !isSeen(place) { step.history.append(.waiting(place, id)) }
+            case .waitedForLink(let place, let id):
+                step.history.append(isSeen(place) ? .keepPlace(place, id) : .waiting(place, id))
             case .lost(let place, let id):
                 step.history.append(.lost(place, id))
                 report(id, at: place, as: .lost)

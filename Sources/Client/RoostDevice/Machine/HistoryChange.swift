@@ -35,6 +35,8 @@ public enum HistoryChange: Equatable, Sendable {
     case show(EncryptedSession.Message, isRead: Bool)
     /// Show "waiting for this message", unless the history has had this id.
     case waiting(Incoming.Place, MessageID)
+    /// Show nothing yet, because the account has seen the message elsewhere. If it is repaired, it belongs here.
+    case keepPlace(Incoming.Place, MessageID)
     /// Show "could not be read: ask the sender to send it again", unless the history has had the message itself.
     case lost(Incoming.Place, MessageID)
     /// The nodes have dropped messages of a conversation before this device got them.

@@ -75,6 +75,9 @@ struct ConnectionState: Equatable, Sendable {
     /// The backlog may delete a message. And its old view would tell readers that the chain's lost end will not come.
     var maySendAgain: Bool { isSettled && !isUploadingChain }
 
+    /// Whether a draft has found no prekey of this account, and the next question is planned.
+    func awaitsPrekey(of user: UserName) -> Bool { reportedKeyless.contains(user) && refetchAt[user] != nil }
+
     /// Whether the last answer is too old to begin a session. A missing prekey is looked for once for each draft.
     func needsPrekey(of reader: Reader, for draft: Draft, now: WallTime) -> Bool {
         guard let fetched = fetched[reader.user] else { return true }

@@ -44,6 +44,11 @@ struct Draft: Equatable, Sendable {
 
     /// Whether it is for the whole conversation, not for single devices.
     var isComposed: Bool { only == nil && slots == nil }
+    /// Whether it waits for a reader's first prekey. The list of blocks goes again after each restore, which needs it.
+    var isWorthWaiting: Bool {
+        if isControl, case .blocks = Content(content.bytes) { return false }
+        return isComposed
+    }
     var isForAllMembers: Bool { to.isGroup && isComposed }
     /// Whether it is a ``SecondTurn``. No other control message takes the turn of the copies.
     var isAhead: Bool { isControl && turn == .again }

@@ -20,7 +20,7 @@ extension EncryptedSession {
         case show(Message)
         /// Show "waiting for this message" in its place.
         case waiting(Incoming.Place, MessageID)
-        /// The same for a message to a former identity, which nobody repairs, unless the person has seen it elsewhere.
+        /// The same for a message that came before this device was linked, unless the person has seen it elsewhere.
         case waitedForLink(Incoming.Place, MessageID)
         /// Show "could not be read: ask the sender to send it again" in its place, for good.
         case lost(Incoming.Place, MessageID)

@@ -87,12 +87,10 @@ extension EncryptedSession {
         return finish()
     }
 
-    /// Gives a line to each message that has come before this device was linked. It keeps the place for a repair.
+    /// Gives a place to each message that has come before this device was linked.
     mutating func showEarlyMessages() {
-        let line: (Incoming.Place, MessageID) -> Action =
-            keys.ownChain.index(adding: keys.own.device) == 0 ? Action.waitedForLink : Action.waiting
         for waiting in unread where !waiting.incoming.isControl {
-            if let id = waiting.message { output.transaction.append(line(waiting.incoming.place, id)) }
+            if let id = waiting.message { output.transaction.append(.waitedForLink(waiting.incoming.place, id)) }
         }
     }
 }

@@ -113,7 +113,8 @@ extension EncryptedSession {
         let lacking = keys.readers(of: other, only: draft.only).filter {
             draft.renews || keys.lacksSession(with: $0, now: now)
         }
-        let unfetched = Set(lacking.filter { link.needsPrekey(of: $0, for: draft, now: now) }.map(\.user))
+        var unfetched = Set(lacking.filter { link.needsPrekey(of: $0, for: draft, now: now) }.map(\.user))
+        if link.awaitsPrekey(of: user) { unfetched.remove(user) }
         guard unfetched.isEmpty else {
             return unfetched.contains { link.refetchAt[$0] != nil } ? .waits : .lacksKeys(unfetched.sorted())
         }
@@ -132,13 +133,14 @@ extension EncryptedSession {
     {
         guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return true }
         let readers = keys.readers(of: other, only: draft.only)
-        if other == user, readers.isEmpty {
+        func endHere() -> Bool {
             drop(index)
             if draft.isComposed {
                 output.transaction.append(.completedLocally(draft.id, MessageID(ofPayload: random.bytes(32))))
             }
             return true
         }
+        if other == user, readers.isEmpty { return endHere() }
         let seed: PayloadSeed? = draft.keptSeed { $0.compare(with: keys.ownChain, keys[other].chain) == .same }
         guard copies.allow(draft, with: seed, for: [other]) else {
             refuse(draft)
@@ -159,13 +161,11 @@ extension EncryptedSession {
             output.transaction.append(.post(post))
             return true
         } catch {
-            // Mostly nobody has a prekey yet. A message that nobody has typed is not worth waiting.
-            guard draft.only == nil else {
-                drop(index)
-                return true
-            }
-            link.fetched[other] = nil
-            backOff(other, now: now)
+            // Mostly nobody has a prekey yet.
+            guard draft.isWorthWaiting else { return endHere() }
+            // Every message needs the own account's answer, so a note to oneself must not take that away.
+            if other != user { link.fetched[other] = nil }
+            if !link.awaitsPrekey(of: other) { backOff(other, now: now) }
             tellKeyless(other)
             return false
         }

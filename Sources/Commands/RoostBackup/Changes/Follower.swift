@@ -155,10 +155,9 @@ public struct Follower {
         savedAt = max(index.time, min(savedAt ?? .highest, replay.savedAt ?? 0))
         guard replay.fault == nil, replay.laterBase == nil, index.key == keys?.active else { return }
         // Its next report replaces the cluster's note, so no run could find this later.
-        if let last = try await cluster.lastHead(), last.place == .here, last.after == index.time,
-            try await survey.saved.lastReadAt() < last.at
-        {
+        if await hasLostChanges(after: index) {
             damage = ("\(target) has lost changes after backup \(index.number), or is an older copy.", index.number)
+            return
         }
         guard let series = survey.saved.series.first,
             case (let last, .success(var piece)) = try await survey.saved.end(of: series), piece.savedAt != 0,
@@ -169,6 +168,16 @@ public struct Follower {
         // That last one may be pruned by now, and its number must not be used again.
         guard try await survey.archive.highestChange() <= piece.position else { return }
         (head, written, headDue) = (piece, (piece.readAt, backupAt), .now)
+    }
+
+    private func hasLostChanges(after index: BackupIndex) async -> Bool {
+        let backups: [WallTime] = [index.time, index.notes?.previous ?? 0]
+        do {
+            return try await TargetLoss.placeOfLost(target, keys: keys, after: backups, asking: cluster) == .here
+        } catch {
+            // It only warns. Going on from the target's own head misses nothing.
+            return false
+        }
     }
 
     private mutating func beginSeries(now: () -> WallTime) async throws -> Step {

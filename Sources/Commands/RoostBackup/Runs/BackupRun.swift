@@ -92,8 +92,10 @@ public struct BackupRun: Sendable {
         new.notes?.setback = setback
         new.notes?.lastChange = try await saved?.end()
         let (index, recheckedBytes): (BackupIndex, Int) = try await save(new, in: archive, &catalog)
-        if index.notes?.isStamped == true, let previous = catalog.newest?.time {
-            _ = await search?.cluster.stamp(number, at: now, after: previous)
+        if index.notes?.isStamped == true, let previous = catalog.newest?.time,
+            await search?.cluster.stamp(number, at: now, after: previous) == false
+        {
+            observer.remark("The cluster could not note this backup, so no run will notice if the target loses it.")
         }
         catalog.add(index)
         var pruning = PruneRun(target, asking: cluster, observer: observer)

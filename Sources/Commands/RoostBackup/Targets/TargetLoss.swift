@@ -25,15 +25,24 @@ enum TargetLoss: Equatable {
             return report(.backup, of: "backup \(newest.number + 1)", savedAt: place)
         }
         do {
-            // The listing comes last, so it has all that the follower has reported.
-            guard let changes, let head = try await cluster.lastHead(), head.at > newest.time,
-                catalog.backups.contains(where: { $0.time == head.after }),
-                try await ChangeArchive(changes, keys: keys).lastReadAt() < head.at
+            let times: [WallTime] = catalog.backups.compactMap(\.time)
+            guard let changes, let place = try await placeOfLost(changes, keys: keys, after: times, asking: cluster)
             else { return nil }
-            return report(.changes, of: "what the follower saved last", savedAt: head.place)
+            return report(.changes, of: "what the follower saved last", savedAt: place)
         } catch {
             observer.remark("Not checked: whether the target has lost changes. \(error)")
             return nil
         }
+    }
+
+    /// Where the follower has saved changes that a target lacks. `backups` are the times of its own, the newest first.
+    static func placeOfLost(
+        _ changes: any BackupTarget, keys: Keyring?, after backups: [WallTime], asking cluster: any FollowedCluster
+    ) async throws -> BackupPlace? {
+        guard let head = try await cluster.lastHead(), backups.contains(head.after), head.at > backups[0] else {
+            return nil
+        }
+        // The listing comes last, so it has all that the follower has reported.
+        return try await ChangeArchive(changes, keys: keys).lastReadAt() < head.at ? head.place : nil
     }
 }

@@ -193,7 +193,8 @@ export class Room extends Pane {
         const last = this.#entries.at(-1)?.key ?? 0;
         const known = new Map(this.#entries.filter(({ key }) => !isGone.has(key)).map((entry) => [entry.key, entry]));
         const added = own.filter(({ key }) => key > last);
-        for (const entry of own) if (entry.key > last || known.has(entry.key)) known.set(entry.key, entry);
+        const first = this.#hasOlder && this.#entries[0]?.key || 0;
+        for (const entry of own) if (entry.key >= first) known.set(entry.key, entry);
         if (own.length === 0 && known.size === this.#entries.length) return;
         const wasAtEnd = this.#isAtEnd;
         this.#entries = [...known.values()].sort((a, b) => a.key - b.key);
