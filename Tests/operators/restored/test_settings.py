@@ -32,10 +32,12 @@ def test_stored_settings_open(own_network, roost, port):
         bob.has("ada", "Shown", "✓")
         bob.leave()
         [[skipped]] = service.execute("bob", "SELECT hash FROM message WHERE text = ?", b"Skipped")
+        [[shown]] = service.execute("bob", "SELECT hash FROM message WHERE text = ?", b"Shown")
         bob = Terminal(service, "bob")
         for name, value in sample.items():
             key = f"reach {hens}" if name.startswith("reach ") else name
-            key = key.replace("+G/9uJcbYHZnwEWQadaZXw==", base64.b64encode(skipped).decode())
+            message = shown if name.startswith("place ") else skipped
+            key = key.replace("+G/9uJcbYHZnwEWQadaZXw==", base64.b64encode(message).decode())
             service.execute("ada", "INSERT OR REPLACE INTO setting VALUES (?, ?)", key, value.encode())
         run(*service.command("recovery", "status", device="ada"))
 
@@ -50,6 +52,8 @@ def test_stored_settings_open(own_network, roost, port):
         assert "Skipped" not in str(ada.history("bob"))
         ada.enter("/block bob")
         ada.leave()
+        [[place]] = service.execute("ada", "SELECT id FROM message WHERE text = ?", b"Shown")
+        assert int(place) == 5000
         [[blocks]] = service.execute("ada", "SELECT json FROM setting WHERE name = 'blocks'")
         assert json.loads(blocks)[:-1] == json.loads(sample["blocks"])
         [[times]] = service.execute("ada", "SELECT json FROM setting WHERE name = 'lostTimes'")
