@@ -121,23 +121,25 @@ struct RestorationResources: AdminFeature {
         guard let current = try await control.ring().restoration, current.stage != .closing else {
             throw Denial.noRestoreBegun
         }
-        if current.isUnderWay, try await control.ring().regions.isEmpty,
-            let note = try await registers.record(RegionNote.self)
-        {
-            guard alone else {
+        var searches: Bool = try await lacksSearch()
+        if current.isUnderWay, try await control.ring().regions.isEmpty {
+            let note: RegionNote? = try await registers.record(RegionNote.self)
+            if let note, !alone {
                 try await registers.update(FilledMark.self) { $0 = FilledMark() }
                 var answer = ClusterFactsAnswer(try await control.ring())
                 answer.awaitsLinkAs = note.name
                 return answer
             }
-            try await search { try await openAlone(current) }
-        } else if alone, try await lacksSearch() {
+            // The saved changes can have a last unlink, but never the loss that it has opened.
+            if try await !KnownClusters.all(in: registers).isEmpty || note != nil { searches = true }
+        }
+        if searches {
             try await search { if current.isUnderWay { try await openAlone(current) } }
         } else if current.isUnderWay {
             try await control.decide(.restore(from: current, to: current.at(.finished)))
         }
         var answer = ClusterFactsAnswer(try await adopted())
-        if alone { answer.lostNames = await loss.closedNames }
+        if try await control.ring().regions.isEmpty { answer.lostNames = await loss.closedNames }
         return answer
     }
 
