@@ -209,8 +209,12 @@ export class Messages {
             await this.#store.put(whole);
             return this.#marks.settle(whole);
         }
-        const key = await result(this.#payloads.get(`@ ${message.chat} ${message.message} ${message.author}`));
-        if (key) Object.assign(entry, { key });
+        const kept = `@ ${message.chat} ${message.message} ${message.author}`;
+        const key = await result(this.#payloads.get(kept));
+        if (key) {
+            Object.assign(entry, { key });
+            this.#payloads.delete(kept);
+        }
         const { received } = message;
         const isSeen = received !== undefined && received[2] <= (chat.seen[streamOf(received)] ?? 0);
         if (unread && !isSeen) chat.unread++;

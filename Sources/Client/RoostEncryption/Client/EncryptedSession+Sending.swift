@@ -163,9 +163,13 @@ extension EncryptedSession {
         } catch {
             // Mostly nobody has a prekey yet.
             guard draft.isWorthWaiting else { return endHere() }
-            // Every message needs the own account's answer, so a note to oneself must not take that away.
-            if other != user { link.fetched[other] = nil }
-            if !link.awaitsPrekey(of: other) { backOff(other, now: now) }
+            if other == user {
+                // Other messages go on with the last answer, so it must stay, and be fresh.
+                scheduleRefetch(user, at: now + EncryptedSession.newDeviceTimeout)
+            } else {
+                link.fetched[other] = nil
+                backOff(other, now: now)
+            }
             tellKeyless(other)
             return false
         }

@@ -68,10 +68,11 @@ public struct Follower {
 
     /// Reads the cluster once, and saves what is new.
     public mutating func step(now: () -> WallTime) async throws -> Step {
-        if let series = head?.position.series, .now >= checkDue, try await !hasOwnHead(of: series) { head = nil }
+        let isCheckDue: Bool = catchUp == nil && .now >= checkDue
+        if isCheckDue, let series = head?.position.series, try await !hasOwnHead(of: series) { head = nil }
         if head == nil { try await resume() }
         guard var piece = head else { return try await beginSeries(now: now) }
-        if catchUp == nil, .now >= checkDue, try await !canRestore(upTo: piece.position) {
+        if isCheckDue, try await !canRestore(upTo: piece.position) {
             return try await beginSeries(now: now)
         }
         var rest: CatchUp? = catchUp
@@ -128,7 +129,9 @@ public struct Follower {
     private mutating func canRestore(upTo end: ChangePosition) async throws -> Bool {
         let survey: Survey = try await survey()
         let (archive, saved): (BackupArchive, ChangeArchive) = (survey.archive, survey.saved)
-        guard let (index, replay) = survey.newest, replay.fault == nil, replay.laterBase == nil else { return false }
+        guard let (index, replay) = survey.newest, replay.fault == nil, replay.laterBase == nil,
+            saved.series.first == end.series
+        else { return false }
         let noted: ChangePosition = try await archive.lastChange(before: index.number)
         let start: ChangePosition = max(checked, noted, ChangePosition(series: end.series))
         let due: [ChangeName] = saved.names(upTo: end).filter { $0.piece != nil && $0.position > start }
