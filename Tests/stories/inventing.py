@@ -23,6 +23,8 @@ OPENING = ("link_region", 3), ("sign_up", 4), ("sign_up", 4), ("sign_up", 2), ("
 # Into larger ranges, Hypothesis mixes numbers from the loaded modules. A seed would then depend on those.
 PERCENT = strategies.sampled_from(range(100))
 STEPS = {name: kind.every() for name, kind in KINDS.items()}
+# With fewer pairs left, stories go straight for them.
+LATE = len(KINDS) ** 2 // 4
 
 
 def choose(data, weights):
@@ -41,12 +43,16 @@ class Author(stateful.RuleBasedStateMachine):
         super().__init__()
         self.unmet, self.drafts = unmet, drafts
         self.model, self.story, self.trail, self.left = Model(), [], [], LENGTH
-        self.hero = None
+        self.hero, self.is_late = None, 0 < len(unmet) < LATE
 
     @stateful.initialize(data=strategies.data())
     def begin(self, data):
         themes = [choose(data, {name: kind.weight for name, kind in KINDS.items()}) for _ in range(6)]
-        self.aims = with_needs(choose(data, dict.fromkeys(sorted(self.unmet) or [()], 1)))
+        aim = choose(data, dict.fromkeys(sorted(self.unmet) or [()], 1))
+        self.aims = with_needs(aim)
+        if self.is_late:
+            # One rare step can meet several others in a story.
+            themes[1:] = [first for first, second in sorted(self.unmet) if second == aim[1]][:4]
         self.kinds = {"write_to_all", "sign_up", *with_needs(themes), *self.aims}
         for name, quarters in OPENING:
             if choose(data, {True: quarters, False: 4 - quarters}):
@@ -55,20 +61,27 @@ class Author(stateful.RuleBasedStateMachine):
 
     @stateful.rule(data=strategies.data())
     def go_on(self, data):
-        self.add(data, self.possible({*self.kinds, "end_cut"}) or self.possible(KINDS))
+        possible = self.completing() if self.is_late else {}
+        self.add(data, possible or self.possible({*self.kinds, "end_cut"}) or self.possible(KINDS))
         self.left -= 1
         if not self.left:
             self.drafts.append(self)
 
-    def possible(self, names):
+    def possible(self, names, is_wanted=bool):
         steps = {name: [step for step in STEPS[name] if step.is_possible(self.model)] for name in sorted(names)}
-        return {name: found for name, found in steps.items() if found}
+        return {name: wanted for name, found in steps.items() if (wanted := list(filter(is_wanted, found)))}
+
+    def is_new(self, step):
+        return bool(pairs.ending_with(self.trail, step.kind, step.subjects(self.model)) & self.unmet)
+
+    def completing(self):
+        """The steps of any kind that make a new pair."""
+        done = {kind for kind, _ in self.trail}
+        return self.possible({second for first, second in self.unmet if first in done}, self.is_new)
 
     def add(self, data, possible):
         def appeal(step):
-            subjects = step.subjects(self.model)
-            is_new = bool(pairs.ending_with(self.trail, step.kind, subjects) & self.unmet)
-            reasons = is_new + (self.hero in subjects) + (step.kind in self.aims)
+            reasons = self.is_new(step) + (self.hero in step.subjects(self.model)) + (step.kind in self.aims)
             return step.urge(self.model) * 3**reasons / (1 + sum(kind == step.kind for kind, _ in self.trail))
 
         appeals = {name: {step: appeal(step) for step in steps} for name, steps in possible.items()}

@@ -26,7 +26,8 @@ class Search:
 
     def invent(self, seed):
         """Steers by the plans first. Otherwise a step that always fails would draw all stories to itself."""
-        draft = inventing.invent(seed, self.planned if self.planned.unmet() else self.pairs)
+        is_early = len(self.planned.unmet()) > len(step.KINDS)
+        draft = inventing.invent(seed, self.planned if is_early else self.pairs)
         self.planned.add(draft.trail)
         return draft.story
 

@@ -198,22 +198,25 @@ class BootOldNodes(Step):
 
 
 class DeclareLoss(Step):
-    """The region rewinds although it has lost nothing."""
+    """The region rewinds although it has lost nothing. The operator accepts all losses."""
 
     region: str
+    needs = "link_region", "move"
 
     def allowed(self, model):
         # After a backup, the next restore would need a choice.
-        is_whole = all(each.state != "lost" for each in model.accounts)
-        return model.serves(self.region) and not model.silent and is_whole and self.region not in model.backups
+        return model.serves(self.region) and self.region not in model.backups
 
     def perform(self, world):
         require(world, "losses", "declare")
+        if AcceptLosses().allowed(world.model):
+            AcceptLosses().perform(world)
         site = world.sites[self.region]
         site.operate("losses", "declare", "--yes")
         eventually(site.operate, "losses", "accept", "--all")
 
     def note(self, model):
+        AcceptLosses().note(model)
         model.has_gone_back = True
 
 
