@@ -131,6 +131,21 @@ def test_a_follower_that_starts_on_an_older_copy_warns(site):
     assert "or is an older copy" in str(site.overview()["problems"])
 
 
+def test_changes_whose_backup_is_gone_are_a_fault_that_the_follower_mends(site):
+    site.begin(1)
+    for _ in range(2):
+        site.ask("backup", site.backups)
+    site.follow()
+    site.stop_following()
+    for file in site.backups.glob("backup-000002*"):
+        file.unlink()
+    assert "backup-000002.index is missing" in site.ask("backup", "verify", site.backups, code=2).stderr
+    assert "backup-000002.index is missing" in site.ask("restore", site.backups, code=2).stderr
+    site.follow()
+    assert "has lost backup 2" in str(site.overview()["problems"])
+    site.ask("backup", "verify", site.backups, "--number", 2)
+
+
 def test_disks_that_take_turns_under_the_follower_each_get_all_changes(site):
     site.begin(1)
     site.follow()

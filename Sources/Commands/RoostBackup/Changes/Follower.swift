@@ -19,7 +19,7 @@ public struct Follower {
     private struct Survey {
         let archive: BackupArchive
         let saved: ChangeArchive
-        /// `nil` if the newest backup is unusable.
+        /// `nil` if the newest backup is unusable or gone.
         var newest: (index: BackupIndex, replay: ChangeReplay)?
     }
 
@@ -102,6 +102,10 @@ public struct Follower {
         do {
             let index: BackupIndex = try await archive.index(number)
             if let absent = archive.absences(in: index).first { throw absent }
+            // Its messages and files need a new run, which also warns.
+            if await cluster.placeOfSuccessor(of: index) == .here, try await archive.lacksBackup(number + 1) {
+                return survey
+            }
             let replay = try await ChangeReplay(survey.saved, after: index, in: archive, extent: .end)
             if let base = replay.laterBase { (savedAt, damage) = (index.time, ("Backup \(base) is missing.", number)) }
             if let fault = replay.fault { note(fault, after: index) }

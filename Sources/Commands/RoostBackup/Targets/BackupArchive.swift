@@ -63,6 +63,12 @@ public struct BackupArchive: Sendable {
         return highest
     }
 
+    /// Whether nothing is left of a backup and later ones. It asks again, because a run may have ended since.
+    func lacksBackup(_ number: Int) async throws -> Bool {
+        guard !lengths.keys.contains(where: { $0.number >= number }) else { return false }
+        return try await target.length(of: "\(FileName(number: number))") == nil
+    }
+
     func chosenNumber(_ number: Int?) throws -> Int {
         // A run removes its packs if it fails. So without a lock, packs show that an index has existed.
         let known: [Int] = hasLock || number != nil ? numbers : lengths.keys.map(\.number)
