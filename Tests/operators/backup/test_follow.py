@@ -140,10 +140,24 @@ def test_changes_whose_backup_is_gone_are_a_fault_that_the_follower_mends(site):
     for file in site.backups.glob("backup-000002*"):
         file.unlink()
     assert "backup-000002.index is missing" in site.ask("backup", "verify", site.backups, code=2).stderr
-    assert "backup-000002.index is missing" in site.ask("restore", site.backups, code=2).stderr
+    for options in [], ["--until", datetime.datetime.now(datetime.UTC).isoformat()]:
+        assert "backup-000002.index is missing" in site.ask("restore", site.backups, *options, code=2).stderr
     site.follow()
     assert "has lost backup 2" in str(site.overview()["problems"])
     site.ask("backup", "verify", site.backups, "--number", 2)
+
+
+def test_a_closed_restore_names_unknown_data_and_accepts_no_loss(site):
+    site.begin(1)
+    site.ask("backup", site.backups)
+    site.restore("--closed")
+    admin_request(site.node, "/admin/v1/restore/losses", {"accounts": ["bobby"], "files": [], "hasUnknown": True})
+    said = site.ask("losses", code=None)
+    assert "1 account and unknown data" in said.stdout and "has not opened the cluster" in said.stdout + said.stderr
+    assert "roost reopen" in site.ask("losses", "accept", "--all", code=1).stderr
+    site.ask("reopen")
+    site.wait_until_ready()
+    site.ask("losses", "accept", "--all")
 
 
 def test_disks_that_take_turns_under_the_follower_each_get_all_changes(site):

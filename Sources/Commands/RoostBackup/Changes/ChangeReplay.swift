@@ -42,7 +42,7 @@ public struct ChangeReplay: Sendable {
             if savedAt != nil { break }
             (changes, last) = (RegisterChanges(), nil)
         }
-        if let laterBase, [.end, .until(.highest)].contains(extent), try await archive.lacksBackup(laterBase) {
+        if let laterBase, try await archive.lacksBackup(laterBase) {
             fault = fault ?? archive.unusable(FileName(number: laterBase), .missing)
         }
         if let time = savedAt, time < index.time { savedAt = last == nil ? nil : index.time }

@@ -82,6 +82,7 @@ package struct LostData: Codable, Equatable, Sendable {
             ("unknown data in ", unknownSlots.count, "slot"),
         ]
         let known: [String] = parts.filter { $0.count > 0 }.map { $0.before + Words.count($0.count, $0.noun) }
-        return known.isEmpty ? "unknown data" : Words.list(known + (isCut ? ["more"] : []))
+        let rest: [String] = isCut ? ["more"] : holdsAllNames && unknownSlots.isEmpty ? ["unknown data"] : []
+        return known.isEmpty ? "unknown data" : Words.list(known + rest)
     }
 }

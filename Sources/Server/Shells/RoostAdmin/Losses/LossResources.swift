@@ -15,7 +15,7 @@ package struct LossesAnswer: Codable, Sendable {
     /// Those that nobody has accepted, the oldest first.
     package let losses: [Loss]
     package let accepted: [Loss]
-    /// Whether the four lists of members are empty.
+    /// Whether the four lists of members are empty, and no restore is under way.
     package let isComplete: Bool
     /// Members that may know of more.
     package let unreached: [String]
@@ -29,6 +29,8 @@ package struct LossesAnswer: Codable, Sendable {
     package let rewoundAtMs: WallTime?
     /// Whether the node belongs to a cluster.
     package let hasCluster: Bool?
+    /// A restore looks for lost names only when it opens the cluster.
+    package let isRestoring: Bool?
 
     /// Why there may be more losses, in words.
     package var doubts: [String] {
@@ -37,6 +39,7 @@ package struct LossesAnswer: Codable, Sendable {
             (unreadable, "cannot read a part of its data"), (outdated, "runs a release that records no losses"),
         ]
         return lists.flatMap { list in list.names.map { "\($0) \(list.text)" } }
+            + (isRestoring == true ? ["the restore has not opened the cluster yet"] : [])
     }
 }
 
@@ -116,13 +119,15 @@ struct LossResources: AdminFeature, Service {
         let repairing: [String] = members { $0.slotsQuarantined > 0 || figures[$0.id]?.filesInRepair ?? 0 > 0 }
         let unreadable: [String] = members { figures[$0.id]?.readFailure != nil }
         let book: LossBook = exchange.ledger.book
+        let record: EpochRecord? = await exchange.control.record()
+        let isRestoring: Bool = record?.restoration?.isUnderWay == true
         // A search for lost names has lost nothing itself.
         return LossesAnswer(
             losses: book.open, accepted: book.accepted.filter { $0.cause != Loss.uncheckedRegion },
-            isComplete: (unreached + repairing + unreadable + outdated).isEmpty, unreached: unreached,
+            isComplete: (unreached + repairing + unreadable + outdated).isEmpty && !isRestoring, unreached: unreached,
             repairing: repairing, unreadable: unreadable, outdated: outdated,
-            rewoundAtMs: await exchange.control.record()?.restoration.flatMap { $0.isRewind ? $0.restoredAt : nil },
-            hasCluster: await exchange.control.record() != nil)
+            rewoundAtMs: record?.restoration.flatMap { $0.isRewind ? $0.restoredAt : nil },
+            hasCluster: record != nil, isRestoring: isRestoring)
     }
 
     private func openLosses() async -> [Loss] {
@@ -131,6 +136,11 @@ struct LossResources: AdminFeature, Service {
     }
 
     private func accept(_ ids: [String]) async throws -> AcceptedLossesAnswer {
+        guard await exchange.control.record()?.restoration?.isUnderWay != true else {
+            throw Denial(
+                .conflict, "RESTORING",
+                "nothing was accepted, because the restore may find more: first complete it, or run roost reopen")
+        }
         let open: [Loss] = await openLosses()
         if let unknown = ids.first(where: { !open.map(\.id).contains($0) }) {
             throw Denial(

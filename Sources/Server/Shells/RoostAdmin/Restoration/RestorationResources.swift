@@ -40,7 +40,7 @@ struct RestorationResources: AdminFeature {
         router.post("/admin/v1/restoration/hold") { _, _ in Response.json(try await hold()) }
         router.post("/admin/v1/restoration/reopen") { request, _ in
             let alone: Bool = request.uri.queryParameters["alone"] == "true"
-            let resumes: Bool = try await lacksSearch() && alone
+            let resumes: Bool = try await lacksSearch()
             guard try await RestoreHold.exists(in: registers) || resumes else { throw Denial.notHeld }
             return Response.json(try await finish(alone: alone))
         }
