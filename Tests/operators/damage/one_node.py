@@ -110,9 +110,9 @@ class OneNode(Trial):
     def restart(self):
         """It has happened already."""
 
-    def backup(self):
+    def backup(self, *options):
         [older] = self.site.indexes()
-        self.site.back_up(self.node, "--keep", 1)
+        self.site.back_up(self.node, "--keep", 1, *options)
         restored = self.site.spare()
         self.site.restore(restored, "--number", 2)
         lacking = self.story.missing(restored)

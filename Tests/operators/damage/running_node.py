@@ -23,4 +23,5 @@ class RunningNode(OneNode):
         eventually(self.story.missing, self.node)
 
     def save(self):
-        self.backup()
+        # Otherwise the run takes an unchanged account from the earlier backup, and the node meets no damage.
+        self.backup("--full")
