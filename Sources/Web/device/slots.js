@@ -1,4 +1,3 @@
-import { readContent } from "../encryption/content.js";
 import { openMessage, sealMessage } from "../encryption/message.js";
 import { readerName } from "../encryption/sender-key.js";
 import { sessionToSend } from "../encryption/sessions.js";
@@ -50,7 +49,6 @@ export async function sealSlots(state, draft, listed, members, seed) {
         if (codeOf(error) !== "prekey") state.count(error);
         // A message that nobody has typed is not worth waiting.
         if (only && (nowMs >= waitsUntilMs || readers.length === 0)) state.drafts.delete(id);
-        else if (readContent(content).type === "blocks") state.drafts.delete(id);
         else if (!only || !link.refetchAtMs.has(to)) {
             if (!only) link.keyless.add(to);
             fetchLater(state, to);

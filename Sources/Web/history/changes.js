@@ -1,4 +1,3 @@
-import { isPlaceholder } from "./entry.js";
 import { tellLifetimes } from "./lifetimes.js";
 import { Marks } from "./marks.js";
 import { Messages } from "./messages.js";
@@ -34,7 +33,6 @@ const restoresMax = 16;
 export class Changes {
     #entries;
     #payloads;
-    #marks;
     #messages;
     #user;
 
@@ -44,10 +42,11 @@ export class Changes {
         this.#payloads = transaction.objectStore("payloads");
         /** @readonly */
         this.store = new Store(transaction, user);
-        this.#marks = new Marks(this.store, transaction, user);
-        this.#messages = new Messages(this.store, this.#marks, transaction, user);
         /** @readonly */
-        this.own = new OwnMessages(this.store, this.#marks, transaction, user);
+        this.marks = new Marks(this.store, transaction, user);
+        this.#messages = new Messages(this.store, this.marks, transaction, user);
+        /** @readonly */
+        this.own = new OwnMessages(this.store, this.marks, transaction, user);
         this.#user = user;
     }
 
@@ -62,13 +61,13 @@ export class Changes {
             case "sent": return this.own.sent(update.id, update.sentAtMs);
             case "refused": return this.own.refuse(update.id, update.code);
             case "withdrawn": return this.own.withdraw(update.id);
-            case "receipt": return this.#marks.takeReceipt(update.receipt);
-            case "beyondRepair": return this.#marks.giveUpUndelivered(update.chat);
-            case "groupReceipt": return this.#marks.takeGroupReceipt(update.receipt);
-            case "report": return this.#marks.takeReport(update);
-            case "doubt": return this.#marks.doubt(update);
-            case "account": return this.#marks.takeAccount(update);
-            case "started": return this.#marks.doubtUnchecked();
+            case "receipt": return this.marks.takeReceipt(update.receipt);
+            case "beyondRepair": return this.marks.giveUpUndelivered(update.chat);
+            case "groupReceipt": return this.marks.takeGroupReceipt(update.receipt);
+            case "report": return this.marks.takeReport(update);
+            case "doubt": return this.marks.doubt(update);
+            case "account": return this.marks.takeAccount(update);
+            case "started": return this.marks.doubtUnchecked();
             case "newcomer": return this.#tellLifetimes(update.chat, update.tells);
             case "restored": {
                 const chat = await this.store.chat(update.chat);
@@ -100,36 +99,9 @@ export class Changes {
         }
     }
 
-    /**
-     * @param {Awaited<ReturnType<typeof import("./transfer.js").readHistory>>} history Only the first one counts.
-     * @param {number} kept The last key of an earlier device in this browser. What it has missed comes behind that.
-     */
-    async addHistory({ entries, lifetimes }, kept = 0) {
-        /** @type {Entry[]} */
-        const here = await result(this.#entries.getAll());
-        const since = here.filter(({ key }) => key > kept);
-        if (since[0]?.key % 1) return;
-        const known = new Map(here.map((entry) => [entry.message, entry]));
-        const erased = new Set(since.flatMap(({ chat, event }) => (event?.event === "erased" ? chat : [])));
-        for (const entry of entries) {
-            const same = entry.message ? known.get(entry.message) : undefined;
-            if (same && isPlaceholder(same) && same.author === entry.author && same.chat === entry.chat) {
-                await this.store.put({ ...same, ...entry, key: same.key });
-                await this.#marks.confirmOpened(entry.chat, entry.message ?? "");
-            }
-            if (same || erased.has(entry.chat)) continue;
-            const isOlder = here[0]?.key <= kept && entry.atMs < here[0].atMs;
-            const placed = { ...entry, key: isOlder ? entry.key * here[0].key : kept + entry.key * (1 - (kept % 1)) };
-            this.#entries.add(placed);
-            const chat = await this.store.chat(entry.chat);
-            if (!chat.last || chat.last.key < placed.key) chat.last = placed;
-        }
-        for (const { chat, lifetimeS } of lifetimes) (await this.store.chat(chat)).lifetimeS ||= lifetimeS;
-    }
-
     /** @param {Entry} entry Its lifetime has ended. */
     async expire(entry) {
-        const line = this.#marks.vanish(entry);
+        const line = this.marks.vanish(entry);
         if (!line) return this.store.remove(entry);
         this.store.removals.forget(entry);
         return this.store.put(line);
@@ -137,7 +109,7 @@ export class Changes {
 
     /** @param {IDBValidKey} key Of a record in `payloads` whose time is over. @param {number} nowMs */
     async expireRecord(key, nowMs) {
-        if (Array.isArray(key) && key[0] === "reports") await this.#marks.endReports(`${key[1]}`, nowMs);
+        if (Array.isArray(key) && key[0] === "reports") await this.marks.endReports(`${key[1]}`, nowMs);
         else this.#payloads.delete(key);
     }
 
@@ -147,7 +119,7 @@ export class Changes {
      * @param {string} name
      */
     async clear(name) {
-        await this.#marks.erase(name, Infinity);
+        await this.marks.erase(name, Infinity);
         await this.store.removals.clear(name);
         const chat = await this.store.chat(name);
         Object.assign(chat, { last: null, unread: 0, draft: "", isArchived: false, isPinned: false });
@@ -175,7 +147,7 @@ export class Changes {
     }
 
     async end() {
-        for (const [chat, opened] of await this.#marks.end()) this.store.addTask({ chat, opened });
+        for (const [chat, opened] of await this.marks.end()) this.store.addTask({ chat, opened });
         return this.store.end();
     }
 }

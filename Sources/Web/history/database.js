@@ -140,11 +140,11 @@ export class Database {
 
     /** @param {Blob} file */
     async importHistory(file) {
-        const { readHistory, takeChats } = await import("./transfer.js");
+        const { addHistory, readHistory, takeChats } = await import("./transfer.js");
         const history = await readHistory(file, this.#user);
         const kept = await this.#read("records", (records) => result(records.get("kept")));
-        return this.change(async (changes) => {
-            await changes.addHistory(history, kept?.upTo);
+        return this.change(async (changes, transaction) => {
+            await addHistory(changes, transaction.objectStore("entries"), history, kept?.upTo);
             await takeChats(changes, history.chats ?? []);
         });
     }

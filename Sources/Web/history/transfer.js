@@ -1,8 +1,9 @@
 import { fromBase64, toBase64, utf8 } from "../encryption/bytes.js";
 import { readContent, writeContent } from "../encryption/content.js";
 import { contentOf } from "./body.js";
-import { entryOf } from "./entry.js";
+import { entryOf, isPlaceholder } from "./entry.js";
 import { ticks } from "./ticks.js";
+import { result } from "./transaction.js";
 
 // The history on its way to a new device: see section 10 of the page on encryption, and the page on recovery.
 
@@ -94,4 +95,33 @@ export function writeHistory(entries, chats) {
 export async function readHistory(file, user) {
     const { messages, lifetimes = [], chats } = JSON.parse(await file.text());
     return { entries: entriesOf(messages, user), lifetimes, chats };
+}
+
+/**
+ * @param {import("./changes.js").Changes} changes
+ * @param {IDBObjectStore} table Of the entries.
+ * @param {Awaited<ReturnType<typeof readHistory>>} history Only the first one counts.
+ * @param {number} kept The last key of an earlier device in this browser. What it has missed comes behind that.
+ */
+export async function addHistory({ store, marks }, table, { entries, lifetimes }, kept = 0) {
+    /** @type {Entry[]} */
+    const here = await result(table.getAll());
+    const since = here.filter(({ key }) => key > kept);
+    if (since[0]?.key % 1) return;
+    const known = new Map(here.map((entry) => [entry.message, entry]));
+    const erased = new Set(since.flatMap(({ chat, event }) => (event?.event === "erased" ? chat : [])));
+    for (const entry of entries) {
+        const same = entry.message ? known.get(entry.message) : undefined;
+        if (same && isPlaceholder(same) && same.author === entry.author && same.chat === entry.chat) {
+            await store.put({ ...same, ...entry, key: same.key });
+            await marks.confirmOpened(entry.chat, entry.message ?? "");
+        }
+        if (same || erased.has(entry.chat)) continue;
+        const isOlder = here[0]?.key <= kept && entry.atMs < here[0].atMs;
+        const placed = { ...entry, key: isOlder ? entry.key * here[0].key : kept + entry.key * (1 - (kept % 1)) };
+        table.add(placed);
+        const chat = await store.chat(entry.chat);
+        if (!chat.last || chat.last.key < placed.key) chat.last = placed;
+    }
+    for (const { chat, lifetimeS } of lifetimes) (await store.chat(chat)).lifetimeS ||= lifetimeS;
 }

@@ -8,7 +8,7 @@ import { fetchStored } from "../files/download.js";
 import { setLifetime } from "../history/lifetimes.js";
 import { preferences } from "../history/local-store.js";
 import { result } from "../history/transaction.js";
-import { entriesOf, takeChats } from "../history/transfer.js";
+import { addHistory, entriesOf, takeChats } from "../history/transfer.js";
 import { goneKey, witnessKey } from "../history/witness.js";
 import { saveChoice, savedChoice } from "../languages/choice.js";
 import { keysOf, readCode, wrongCode } from "./code.js";
@@ -98,7 +98,7 @@ async function addRecords(changes, transaction, records, user) {
     const isNew = (/** @type {Saved} */ { id, chat, atMs }) =>
         !(id ? gone.has(goneKey(id)) : here.has(`${chat} ${atMs}`));
     const entries = entriesOf(records.filter(isNew), user);
-    await changes.addHistory({ entries, lifetimes: [] }, kept?.upTo);
+    await addHistory(changes, store, { entries, lifetimes: [] }, kept?.upTo);
     for (const { id, chat, author } of records) {
         if (id) payloads.put("restored", chat ? `${chat} ${id} ${author}` : goneKey(id));
     }
