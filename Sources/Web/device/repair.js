@@ -48,7 +48,7 @@ export function keepUnread(state, incoming, message) {
 export function showInstead(state, incoming, type, message) {
     const { place, kind, isEarly } = incoming;
     if (kind !== "CONTROL" && !(isEarly && state.isSeen(place))) state.show(place, { type }, message);
-    else if (type === "waiting" && !kind) state.updates.push({ type: "keepPlace", place, message });
+    else if (type === "waiting" && !kind) state.updates.push({ type: "keepPlace", place, about: message });
     if (type === "lost" && message) report(state, incoming, states.lost, message);
 }
 

@@ -23,7 +23,7 @@ import { isBarred } from "./writers.js";
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
  *     { type: "doubt", chat: string, atMs: number } | { type: "beyondRepair", chat: string } |
  *     { type: "restored", chat: string, lostMs: number[] } | import("../session/readers.js").Answer |
- *     { type: "started" } | { type: "keepPlace", place: Place, message?: string } |
+ *     { type: "started" } | { type: "keepPlace", place: Place, about?: string } |
  *     { type: "read", read: any } | { type: "withdrawn", id: number } | { type: "done", key: number }} Update
  */
 
@@ -55,7 +55,7 @@ export class Changes {
         switch (update.type) {
             case "message": return this.#messages.addOnce(update.message);
             case "arrived": return this.store.follow(update.place, update.lostFrom);
-            case "keepPlace": return this.#messages.keepPlace(update.place, update.message);
+            case "keepPlace": return this.#messages.keepPlace(update.place, update.about);
             case "returned": return this.own.returned(update.place);
             case "progress": return this.own.progress(update.id, update.fields);
             case "sent": return this.own.sent(update.id, update.sentAtMs);

@@ -147,6 +147,23 @@ def test_changes_whose_backup_is_gone_are_a_fault_that_the_follower_mends(site):
     site.ask("backup", "verify", site.backups, "--number", 2)
 
 
+def test_a_chosen_time_needs_no_later_series(site):
+    site.begin(1)
+    site.follow()
+    nodes.register(site.node, "alice")
+    site.wait_until_saved()
+    until = datetime.datetime.now(datetime.UTC).isoformat()
+    nodes.register(site.node, "bobby")
+    site.wait_until_saved()
+    site.stop_following()
+    finish(site.roost, "key", "new", site.folder / "key")
+    site.target = [site.backups, "--key", site.folder / "key"]
+    site.follow()
+    site.target = [site.backups]
+    site.restore("--number", 1, "--until", until)
+    assert set(site.users()) == {"alice"}
+
+
 def test_a_closed_restore_names_unknown_data_and_accepts_no_loss(site):
     site.begin(1)
     site.ask("backup", site.backups)

@@ -20,7 +20,7 @@ scenario("a linked device reads and writes, and a removed one gets no slot", asy
     await tell(bob, alice.name, "to both", alice, tablet);
     same(tablet.got("waiting").map(({ message }) => message), [alice.got("text")[0].message], "a line for `before`");
     const places = tablet.updates.filter(({ type }) => type === "keepPlace");
-    same(places.map(({ message }) => message), [bob.got("text")[0].message], "a place for `hello`");
+    same(places.map(({ about }) => about), [bob.got("text")[0].message], "a place for `hello`");
     await tell(tablet, bob.name, "from the tablet", bob, alice);
     await tell(alice, alice.name, "a note", tablet);
 

@@ -74,7 +74,7 @@ if (typeof document !== "undefined") {
 
     test("a repaired message without a line takes the place that was kept", () => withDatabase(async (database) => {
         const [{ place }, { message }] = received(1);
-        await save(database, [{ type: "keepPlace", place, message: message?.message }, received(2)]);
+        await save(database, [{ type: "keepPlace", place, about: message?.message }, received(2)]);
         same(await texts(database), ["message 2"]);
         const sample = await (await fetch(new URL("../../released/records/browser-place", import.meta.url))).json();
         await database.change(async (_, transaction) => {

@@ -75,7 +75,11 @@ public struct ChangeReplay: Sendable {
     /// Returns whether to go on.
     private mutating func take(_ piece: ChangePiece, named name: ChangeName, in saved: ChangeArchive) throws -> Bool {
         guard continues(piece) else { return false }
-        if case .until(let time) = extent, piece.readAt > time { return false }
+        if case .until(let time) = extent, piece.readAt > time {
+            // This series reaches the chosen time, so the newer ones do not matter.
+            if savedAt != nil { (fault, laterBase) = (nil, nil) }
+            return false
+        }
         if index.key != nil, piece.key == nil {
             // Anybody could have written it. A head that is older than the first encrypted backup adds nothing.
             guard name.piece == nil, piece.savedAt < index.time else { throw saved.unusable(name, .notEncrypted) }

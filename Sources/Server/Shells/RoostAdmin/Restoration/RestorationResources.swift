@@ -139,7 +139,8 @@ struct RestorationResources: AdminFeature {
             try await control.decide(.restore(from: current, to: current.at(.finished)))
         }
         var answer = ClusterFactsAnswer(try await adopted())
-        if try await control.ring().regions.isEmpty { answer.lostNames = await loss.closedNames }
+        let lost: [String] = await loss.closedNames
+        if alone || !lost.isEmpty { answer.lostNames = lost }
         return answer
     }
 
