@@ -254,6 +254,14 @@ def test_the_stamps_of_the_sample_are_found(site):
         assert json.loads(admin_request(site.node, "/admin/v1/backup/find-stamp", stamp))["isStored"] == is_stored
 
 
+def test_a_stamp_of_the_second_sample_names_the_backup_before_it(site):
+    site.target = [STAMPED_SAMPLE.with_name("stamps-2")]
+    site.restore()
+    site.wait_until_ready()
+    found = admin_request(site.node, "/admin/v1/backup/find-stamp", {"place": 3403920406, "afterMs": 1798824891653})
+    assert json.loads(found) == {"isStored": True, "atMs": 1798824892116, "isSamePlace": True}
+
+
 def test_a_run_finds_a_copy_that_lacks_only_messages_of_a_group(site):
     def write(site, keep):
         # Each takes a round of its own. A restart may repeat one round on the copy too.
