@@ -13,6 +13,8 @@ public struct ChangeReplay: Sendable {
     }
 
     private static let readsAtOnce: Int = 16
+    /// In a longer gap between pieces, the follower may have been away while a backup ran.
+    private static let gapMax: TimeSpan = .seconds(120)
 
     /// They are complete up to this time; `nil` if there are none.
     public private(set) var savedAt: WallTime?
@@ -76,8 +78,10 @@ public struct ChangeReplay: Sendable {
     private mutating func take(_ piece: ChangePiece, named name: ChangeName, in saved: ChangeArchive) throws -> Bool {
         guard continues(piece) else { return false }
         if case .until(let time) = extent, piece.readAt > time {
-            // This series reaches the chosen time, so the newer ones do not matter.
-            if savedAt != nil { (fault, laterBase) = (nil, nil) }
+            // If this series reaches the chosen time, the newer ones do not matter.
+            if let savedAt, time.since(savedAt) < Self.gapMax, index.key == nil || piece.key != nil {
+                (fault, laterBase) = (nil, nil)
+            }
             return false
         }
         if index.key != nil, piece.key == nil {
