@@ -40,8 +40,9 @@ extension ClusterProcessTests {
                 try await scripts.send("bob after")
                 let bob = try await ChatProcess(["listen"], on: "new", of: scripts.cluster)
                 try await bob.prints("robot> after")
-                try await robot.prints(#""event":"notDelivered""#)
-                let lines = try Scripts.Line.all(in: robot.process.printed())
+                // Failures and messages are printed independently, in either order.
+                try await wait(for: "both events") { try Scripts.Line.all(in: robot.process.printed()).count >= 2 }
+                let lines = try Scripts.Line.all(in: robot.process.printed()).sorted { $0.event < $1.event }
                 #expect(lines.map(\.event) == ["newIdentity", "notDelivered"])
                 #expect(lines.last?.text == "before" && lines.last?.loss == "newIdentity")
             }
