@@ -147,7 +147,7 @@ def test_changes_whose_backup_is_gone_are_a_fault_that_the_follower_mends(site):
     site.ask("backup", "verify", site.backups, "--number", 2)
 
 
-def test_a_chosen_time_needs_no_later_series(site):
+def test_a_chosen_time_needs_no_later_key_and_hides_no_damage(site):
     site.begin(1)
     site.follow()
     nodes.register(site.node, "alice")
@@ -162,6 +162,9 @@ def test_a_chosen_time_needs_no_later_series(site):
     site.target = [site.backups]
     site.restore("--number", 1, "--until", until)
     assert set(site.users()) == {"alice"}
+    (site.backups / "changes-000002.head").write_bytes(b"")
+    refused = site.ask("restore", site.backups, "--number", 1, "--until", until, code=2)
+    assert "changes-000002.head is damaged" in refused.stderr
 
 
 def test_a_closed_restore_names_unknown_data_and_accepts_no_loss(site):

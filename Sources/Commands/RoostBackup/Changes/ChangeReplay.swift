@@ -25,6 +25,8 @@ public struct ChangeReplay: Sendable {
     private(set) var changes = RegisterChanges()
     /// The last piece among them.
     private(set) var last: ChangePosition?
+    /// Whether a series has pieces from shortly before the chosen time and from after it.
+    private var spansChosenTime: Bool = false
     private let index: BackupIndex
     private let extent: Extent
 
@@ -35,18 +37,25 @@ public struct ChangeReplay: Sendable {
         (self.index, self.extent) = (index, extent)
         guard !saved.lengths.isEmpty || index.notes?.lastChange?.series ?? 0 > 0 else { return }
         let start: ChangePosition = try await archive.lastChange(before: index.number)
+        var faults: [UnusableFile] = []
         for series in Set(saved.series + [start.series]).sorted(by: >) where series >= max(1, start.series) {
             do {
                 try await read(series, after: series == start.series ? start.piece : 0, in: saved)
             } catch let file as UnusableFile {
-                fault = fault ?? file
+                faults.append(file)
             }
             if savedAt != nil { break }
             (changes, last) = (RegisterChanges(), nil)
         }
         if let laterBase, try await archive.lacksBackup(laterBase) {
-            fault = fault ?? archive.unusable(FileName(number: laterBase), .missing)
+            faults.append(archive.unusable(FileName(number: laterBase), .missing))
         }
+        if spansChosenTime {
+            // Newer series need no key then. Their damage still counts: a clock may have been set back.
+            faults.removeAll { if case .needsKey = $0.fault { true } else { false } }
+            laterBase = nil
+        }
+        fault = faults.first
         if let time = savedAt, time < index.time { savedAt = last == nil ? nil : index.time }
     }
 
@@ -78,10 +87,7 @@ public struct ChangeReplay: Sendable {
     private mutating func take(_ piece: ChangePiece, named name: ChangeName, in saved: ChangeArchive) throws -> Bool {
         guard continues(piece) else { return false }
         if case .until(let time) = extent, piece.readAt > time {
-            // If this series reaches the chosen time, the newer ones do not matter.
-            if let savedAt, time.since(savedAt) < Self.gapMax, index.key == nil || piece.key != nil {
-                (fault, laterBase) = (nil, nil)
-            }
+            if let savedAt, index.key == nil || piece.key != nil { spansChosenTime = time.since(savedAt) < Self.gapMax }
             return false
         }
         if index.key != nil, piece.key == nil {

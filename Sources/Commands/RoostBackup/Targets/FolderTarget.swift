@@ -82,6 +82,8 @@ public actor FolderTarget: BackupTarget {
             defer { files.close(file) }
             try bytes.withUnsafeBytes { try files.write(file, at: 0, $0) }
             try files.syncData(file)
+            // If the disk is swapped after this, there is nothing to rename.
+            try requireSameDisk()
             try files.rename(unfinished, to: path(name))
             try files.syncDirectory(description)
         }
@@ -89,6 +91,7 @@ public actor FolderTarget: BackupTarget {
 
     /// Deletes a file. It may be missing.
     public func delete(_ name: String) throws {
+        try requireSameDisk()
         guard unlink(path(name)) == 0 || errno == ENOENT else { throw failure(path(name), errno) }
     }
 
@@ -101,13 +104,13 @@ public actor FolderTarget: BackupTarget {
         let descriptor: Int32 = open(name, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o600)
         guard descriptor >= 0 else { throw failure(description, errno) }
         let code: Int32 = flock(descriptor, LOCK_EX | LOCK_NB) == 0 ? 0 : errno
-        var (opened, named) = (stat(), stat())
+        let file: OpenFile = OpenFile(descriptor: descriptor, path: name)
         // The last holder may have deleted the file since it was opened.
-        guard code == 0, fstat(descriptor, &opened) == 0, stat(name, &named) == 0, opened.st_ino == named.st_ino else {
+        guard code == 0, isInPlace(file) else {
             close(descriptor)
             throw code == 0 || code == EWOULDBLOCK ? BackupError.busy(lock: name) : failure(name, code)
         }
-        held = OpenFile(descriptor: descriptor, path: name)
+        held = file
         followsKilledRun = existed
     }
 
@@ -116,11 +119,20 @@ public actor FolderTarget: BackupTarget {
         guard let file = held.take() else { return }
         defer { files.close(file) }
         // While its disk was away, another process may have made a lock of this name.
-        var (opened, named) = (stat(), stat())
-        guard fstat(file.descriptor, &opened) == 0, stat(file.path, &named) == 0, opened.st_ino == named.st_ino else {
-            return
-        }
-        try delete(part.lockPrefix)
+        if isInPlace(file) { try delete(part.lockPrefix) }
+    }
+
+    private func isInPlace(_ file: OpenFile) -> Bool {
+        var (opened, named): (stat, stat) = (stat(), stat())
+        return fstat(file.descriptor, &opened) == 0 && stat(file.path, &named) == 0
+            && (opened.st_dev, opened.st_ino) == (named.st_dev, named.st_ino)
+    }
+
+    /// Another disk at this path has files of the same names, which belong to other backups.
+    private func requireSameDisk() throws {
+        guard let held, !isInPlace(held) else { return }
+        throw BackupError.target(
+            description, reason: "\(part.lockPrefix) is gone or replaced. Check that the disk is mounted")
     }
 
     /// By default, a node refuses files while less than a tenth of its disk is free. Backups that are tiny beside

@@ -32,6 +32,9 @@ extension BackupCommand {
                     let changes = try await ChangeArchive(opened.changes, keys: opened.keys)
                     let replay = try await ChangeReplay(changes, after: index, in: archive)
                     listing.add(replay, after: index)
+                    if let base = replay.laterBase {
+                        opened.display.remark("Not checked: the newest changes, which need backup \(base).")
+                    }
                     // Pruning deletes the changes after a weekly or monthly backup.
                     if let file = replay.fault, file.fault != .missing || index.number == archive.numbers.first {
                         damage.append(file)
