@@ -40,6 +40,8 @@ export class Person {
     /** What was written, until a transaction has taken it. */
     #tasks = /** @type {Map<number, { to: string, content: any }>} */ (new Map());
     #taskCount = 0;
+    /** During a step, an answer counts as taken before its effects are made and saved. */
+    #isInStep = false;
 
     /** @param {string} url @param {import("../../Sources/Web/account/account.js").Account} account */
     constructor(url, account) {
@@ -81,6 +83,7 @@ export class Person {
         }
         this.device = await Device.open(this.account, structuredClone(this.records), systemRandomness);
         this.device.state.failures = this.failures;
+        this.#watchSteps();
         this.connection = new Connection({
             device: this.device, api: this.api, node: this.url.replace(/^http/, "ws"),
             socket: /** @type {any} */ (Socket), now: () => Date.now() + this.clockMs,
@@ -96,6 +99,22 @@ export class Person {
         return this;
     }
 
+    #watchSteps() {
+        const { device } = this;
+        const begin = device.begin.bind(device);
+        const end = device.end.bind(device);
+        device.begin = (nowMs) => {
+            this.#isInStep = true;
+            begin(nowMs);
+        };
+        device.end = async () => {
+            const step = await end();
+            // A step with changes ends in `#save`.
+            this.#isInStep = step.records.size + step.updates.length > 0;
+            return step;
+        };
+    }
+
     /** @param {Map<string, any>} records @param {any[]} updates */
     async #save(records, updates) {
         // A disk takes time as well.
@@ -108,6 +127,7 @@ export class Person {
         this.trust = this.records.get("trust");
         this.updates.push(...updates);
         for (const { key } of updates) this.#tasks.delete(key);
+        this.#isInStep = false;
         return this.isKilled() ? this.#kill() : undefined;
     }
 
@@ -121,8 +141,9 @@ export class Person {
         return !!this.records.get("self")?.prekeys[0]?.uploadedAtMs;
     }
 
-    /** Nothing waits to be sent or asked. */
+    /** Nothing waits to be sent, asked or saved. */
     get isIdle() {
+        if (this.#isInStep) return false;
         const { drafts, held, link } = this.device.state;
         return !!link.drainedAtMs && this.#tasks.size + drafts.size + held.size + link.fetching.size === 0;
     }

@@ -99,7 +99,7 @@ def test_a_file_that_disappears_is_kept_for_a_day(world):
     mira.see(".event", "disappear after 1 hour")
     uploads = []
     mira.page.on("request", lambda request: uploads.append(request.headers.get("upload-metadata")))
-    mira.api("DELETE", send_file(mira, jonas, "plan.txt"))
+    world.delete_file(mira, send_file(mira, jonas, "plan.txt").removeprefix("media/"))
     jonas.push("Save plan.txt")
     jonas.until(f"{NEWEST}.fileState === 'back'")
     same([fields.partition(",")[2] for fields in uploads if fields], ["days MQ==", "days MQ=="])
