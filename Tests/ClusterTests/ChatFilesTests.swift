@@ -33,6 +33,10 @@ extension ClusterProcessTests {
             let alice = try await NodeResources(cluster[1].address).logIn("alice", password: ChatProcess.password)
             let node = NodeResources(cluster[1].address, token: alice.token)
             try #require(try await node.request(.DELETE, "/v1/media/\(id)").status == 204)
+            // The answer waits for two owners, and the third is enough for a reader.
+            try await wait(for: "all owners to delete the file") {
+                try await node.request(.GET, "/v1/media/\(id)").status == 404
+            }
         }
 
         @Test func `a paused file goes to its group after a restart, and comes again when it is gone`() async throws {

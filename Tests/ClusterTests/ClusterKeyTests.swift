@@ -30,7 +30,9 @@ extension ClusterProcessTests {
 
                 let ids = try await key("add", of: cluster)
                 try await key("use", ids[1], of: cluster)
-                #expect(try await cluster[1].operate(["status"]).contains("\(ids[1]): active on n1, n2 and n3."))
+                try await wait(for: "the status to show the new key as active") {
+                    try await cluster[1].operate(["status"]).contains("\(ids[1]): active on n1, n2 and n3.")
+                }
                 #expect(try await key("remove", ids[0], of: cluster) == [ids[1]])
                 for node in cluster.nodes {
                     try await wait(for: "both links of \(node.name) to connect again") {

@@ -23,8 +23,9 @@ extension ClusterProcessTests {
                 try await bob.connect(to: cluster[2])
                 await alice.startCounting(to: bob)
                 let joiningNode = try await cluster.addWaitingNode()
-                let status = try await cluster.roost(["status"])
-                try #require(status.printed.contains("n4 waits. To add it: roost add n4"), "\(status.printed)")
+                try await wait(for: "the status to say how to add n4") {
+                    try await cluster.roost(["status"]).printed.contains("n4 waits. To add it: roost add n4")
+                }
 
                 let add = try await cluster.roost(["add", "n4", "--yes"])
                 try #require(add.code == 0, "\(add.printed)")

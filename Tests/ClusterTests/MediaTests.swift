@@ -93,16 +93,18 @@ extension ClusterProcessTests {
             }
         }
 
-        /// Waits until the second node has more than this many bytes of the only upload.
+        /// Waits until two nodes have more than this many bytes of the only upload. It goes on without a slow third.
         private func written(moreThan count: Int, in cluster: TestCluster) async throws {
-            let folder = cluster[2].dataDirectory.appending(path: "media/uploads").path
-            try await wait(for: "n2 to have more than \(count) bytes") {
-                let parts = ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).filter {
-                    $0.hasSuffix(".part")
-                }
+            func hasMore(_ node: ClusterNode) throws -> Bool {
+                let folder = node.dataDirectory.appending(path: "media/uploads").path
+                guard FileManager.default.fileExists(atPath: folder) else { return false }
+                let parts = try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasSuffix(".part") }
                 return try parts.contains {
                     try FileManager.default.attributesOfItem(atPath: "\(folder)/\($0)")[.size] as? Int ?? 0 > count
                 }
+            }
+            try await wait(for: "two nodes to have more than \(count) bytes") {
+                try cluster.nodes.filter(hasMore).count >= 2
             }
         }
 
@@ -151,7 +153,10 @@ extension ClusterProcessTests {
                 }
                 let file = MediaClient.id(of: contents[0])
                 try #require(try await alice.ask("DELETE", "/v1/media/\(file)", at: joiningNode).status == 204)
-                try #require(try await alice.ask("GET", "/v1/media/\(file)", at: cluster[1]).code == "MEDIA_GONE")
+                // The answer waits for two owners, and the third is enough for a reader.
+                try await wait(for: "all owners to delete the file") {
+                    try await alice.ask("GET", "/v1/media/\(file)", at: cluster[1]).code == "MEDIA_GONE"
+                }
             }
         }
 

@@ -54,10 +54,12 @@ extension ClusterProcessTests {
                 try await alice.connect(to: cluster[1])
                 try await bob.connect(to: cluster[2])
                 let start = ContinuousClock.now
-                /// The least that can be left of a notice, with a margin for rounding on the way.
-                func least() -> Int { 4900 - Int(start.duration(to: .now) / .milliseconds(1)) }
+                /// The least that can be left of a notice, with a margin for rounding on the way. The wait for
+                /// a peer's clock can count twice.
+                func least() -> Int { 4900 - 2 * Int(start.duration(to: .now) / .milliseconds(1)) }
                 await alice.type(to: bob, isRecording: true)
                 try await wait(for: "bob to see alice record") { await !bob.typings.isEmpty }
+                let seen = ContinuousClock.now
                 let first = try #require(await bob.typings.first)
                 try #require(first.isRecording && first.from == alice.name)
                 try #require(Int(first.milliseconds) >= least() && first.milliseconds <= 5000)
@@ -70,7 +72,8 @@ extension ClusterProcessTests {
                 try #require(Int(second.milliseconds) >= least() && second.milliseconds < 4900)
 
                 await bob.disconnect()
-                try await Task.sleep(for: .milliseconds(second.milliseconds + 100))
+                // The owner may keep the notice longer than a gateway has estimated.
+                try await Task.sleep(for: Duration.seconds(5) - seen.duration(to: .now))
                 try await bob.connect(to: cluster[2])
                 try await bob.drained()
                 // A stored notice would come before this new one.

@@ -80,7 +80,9 @@ extension ClusterProcessTests {
             try await TestCluster.run(3, plan: { $0.seeds = dead + [dead[0]] }) { cluster in
                 let status = try await cluster.status()
                 try #require(status.map(\.name).sorted() == ["n1", "n2", "n3"])
-                try #require(status.allSatisfy { $0.state == "serving" })
+                try await wait(for: "all nodes to report that they serve") {
+                    try await cluster.status().allSatisfy { $0.state == "serving" }
+                }
             }
         }
 
