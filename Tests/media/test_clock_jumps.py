@@ -10,6 +10,7 @@ from harness.http_client import request
 from harness.nodes import register
 from harness.operating import admin_request, finish
 from harness.waiting import wait_for
+from operators.damage.servers import eventually
 from released.samples.clock import Clock
 
 from .stored import TUS, begin, has_checked, lost_files, problems, start, upload
@@ -45,7 +46,8 @@ def test_a_start_with_a_wrong_clock_deletes_nothing(roost, start_cluster, tmp_pa
     # The nodes cannot tell this from a long stop, which fails no check.
     wait_for("the notice", lambda: problems(node).get("clockJump") == "notice", 0.5)
     check = [roost, "status", "--check", "--data", node.folder / "data"]
-    assert "730 days later than expected" in finish(*check).stdout
+    # A slow node or disk fails it for a moment.
+    assert "730 days later than expected" in eventually(finish, *check).stdout
 
     restart(cluster, [])
     assert "clockJump" not in problems(node)

@@ -94,7 +94,7 @@ def test_the_status_names_a_segment_that_cannot_be_opened(roost, start_cluster):
     # Rights do not stop root, but a link to itself does.
     obstacle.symlink_to(segment.name)
     obstacle.replace(segment)
-    wait_for("a check that fails", lambda: finish(roost, "status", "--check", *data, code=None).returncode, pause=0.5)
+    wait_for("the warning", lambda: "n0 cannot read a part of its data" in run(roost, "status", *data), pause=0.5)
     for text in run(roost, "status", "--check", *data, code=1), run(roost, "status", *data):
         assert f"n0 cannot read a part of its data (open {segment}: Too many levels of symbolic links)" in text
     assert "More may be lost: n0 cannot read" in run(roost, "losses", *data)

@@ -243,7 +243,7 @@ def test_a_loss_spreads_and_outlives_its_finder(without_message):
         node.start()
     for node in second, third:
         node.wait_until_ready()
-    answer = losses(third)
+    answer = wait_for("n1's answer", lambda: "n1" not in (found := losses(third))["unreached"] and found, pause=0.3)
     assert (answer["losses"], answer["isComplete"], answer["unreached"]) == ([loss], False, ["n0"])
     assert "n0 has lost at least 1 message" in operate(second, "status", "--check", code=2)
     assert "n0 learns of it when it answers again" in operate(third, "losses", "accept", loss["id"])

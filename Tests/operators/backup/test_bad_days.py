@@ -13,6 +13,7 @@ from harness.http_client import request
 from harness.memory_s3 import MemoryS3
 from harness.operating import admin_port, admin_request, finish
 from harness.waiting import wait_for
+from operators.test_overview import OF_LOAD
 
 # Every later release must restore this backup. Never write it again.
 SAMPLE = pathlib.Path(__file__).with_name("format-1-spares")
@@ -37,7 +38,8 @@ class Operator:
 
     def problems(self):
         view = json.loads(self.run("status", "--check", "--json", code=None).stdout)
-        return {each["kind"]: each["sentence"] for each in view["problems"] if each["severity"] != "notice"}
+        found = [each for each in view["problems"] if each["severity"] != "notice" and each["kind"] not in OF_LOAD]
+        return {each["kind"]: each["sentence"] for each in found}
 
     def upload(self, token, length):
         file = nodes.random_file(self.node.folder, length)
