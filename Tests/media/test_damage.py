@@ -183,7 +183,7 @@ def test_the_status_names_a_file_that_cannot_be_opened(start_cluster):
     file.path(node).symlink_to(file.path(node).name)
     start(node)
     wait_for("the warning", lambda: problems(node).get("unreadable") == "warning", 0.5)
-    assert "Too many levels of symbolic links" in overview(node)["headline"]
+    wait_for("the headline", lambda: "Too many levels of symbolic links" in overview(node)["headline"], 0.5)
     assert not has_checked(node) and not open_losses(node)
 
 
