@@ -147,6 +147,23 @@ def test_changes_whose_backup_is_gone_are_a_fault_that_the_follower_mends(site):
     site.ask("backup", "verify", site.backups, "--number", 2)
 
 
+def test_a_new_backup_needs_none_that_have_vanished_before_it(site):
+    site.begin(1)
+    for _ in range(3):
+        site.ask("backup", site.backups)
+    site.follow()
+    site.stop_following()
+    for file in site.backups.glob("backup-00000[23]*"):
+        file.unlink()
+    assert "has lost backup 2" in site.ask("backup", site.backups).stderr
+    site.ask("backup", "verify", site.backups)
+    site.follow()
+    nodes.register(site.node, "alice")
+    site.wait_until_saved()
+    site.restore()
+    assert set(site.users()) == {"alice"}
+
+
 def test_a_chosen_time_needs_no_later_key_and_hides_no_damage(site):
     site.begin(1)
     site.follow()

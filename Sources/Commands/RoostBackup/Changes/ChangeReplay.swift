@@ -40,9 +40,10 @@ public struct ChangeReplay: Sendable {
         var faults: [UnusableFile] = []
         for series in Set(saved.series + [start.series]).sorted(by: >) where series >= max(1, start.series) {
             do {
-                try await read(series, after: series == start.series ? start.piece : 0, in: saved)
+                try await read(series, after: start, in: saved)
             } catch let file as UnusableFile {
                 faults.append(file)
+                if case .failure(let head) = try await saved.end(of: series).head { faults.append(head) }
             }
             if savedAt != nil { break }
             (changes, last) = (RegisterChanges(), nil)
@@ -51,7 +52,7 @@ public struct ChangeReplay: Sendable {
             faults.append(archive.unusable(FileName(number: laterBase), .missing))
         }
         if spansChosenTime {
-            // Newer series need no key then. Their damage still counts: a clock may have been set back.
+            // Newer series need no key then. Damage that was seen still counts: a clock may have been set back.
             faults.removeAll { if case .needsKey = $0.fault { true } else { false } }
             laterBase = nil
         }
@@ -59,9 +60,14 @@ public struct ChangeReplay: Sendable {
         if let time = savedAt, time < index.time { savedAt = last == nil ? nil : index.time }
     }
 
-    private mutating func read(_ series: Int, after start: Int, in saved: ChangeArchive) async throws {
+    private mutating func read(_ series: Int, after noted: ChangePosition, in saved: ChangeArchive) async throws {
         let (end, head): (Int, Result<ChangePiece, UnusableFile>) = try await saved.end(of: series)
-        if case .success(let piece) = head, !continues(piece) { return }
+        if case .success(let piece) = head {
+            // Its own backup has vanished, and this one was made after its end.
+            let isReplaced: Bool = piece.base > index.number && ChangePosition(series: series, piece: end) <= noted
+            guard !isReplaced, continues(piece) else { return }
+        }
+        let start: Int = series == noted.series ? noted.piece : 0
         for first in stride(from: start + 1, through: end, by: Self.readsAtOnce) {
             let names: [ChangeName] = (first...end).prefix(Self.readsAtOnce).map {
                 ChangeName(series: series, piece: $0)

@@ -134,7 +134,7 @@ public struct Follower {
         let survey: Survey = try await survey()
         let (archive, saved): (BackupArchive, ChangeArchive) = (survey.archive, survey.saved)
         guard let (index, replay) = survey.newest, replay.fault == nil, replay.laterBase == nil,
-            saved.series.first == end.series
+            saved.series.first == end.series, head?.base ?? 0 <= index.number
         else { return false }
         let noted: ChangePosition = try await archive.lastChange(before: index.number)
         let start: ChangePosition = max(checked, noted, ChangePosition(series: end.series))
@@ -168,7 +168,7 @@ public struct Follower {
         }
         guard let series = survey.saved.series.first,
             case (let last, .success(var piece)) = try await survey.saved.end(of: series), piece.savedAt != 0,
-            piece.key == index.key, piece.round.cluster == index.facts.cluster
+            piece.base <= index.number, piece.key == index.key, piece.round.cluster == index.facts.cluster
         else { return }
         // If the head is behind, the next piece repeats the changes of the last one.
         piece.position.piece = last

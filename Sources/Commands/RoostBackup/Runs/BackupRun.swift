@@ -198,6 +198,7 @@ public struct BackupRun: Sendable {
             var writer = BackupWriter(new, run: self, archive: try await BackupArchive(target, keys: keys))
             return try await writer.write(on: packs)
         } catch {
+            try await target.renewLock()
             observer.warn("The run could not replace the damaged data. The next one tries again. \(error)")
             return try await BackupArchive(target, keys: keys).index(new.number)
         }

@@ -249,8 +249,8 @@ public struct PruneRun: Sendable {
     /// Returns their length.
     private func delete(_ names: [ChangeName], in saved: ChangeArchive?) async throws -> Int {
         for name in names where !isDryRun {
-            try await changes?.delete("\(name)")
             try await target.renewLock()
+            try await changes?.delete("\(name)")
         }
         return names.reduce(0) { $0 + (saved?.lengths[$1] ?? 0) }
     }

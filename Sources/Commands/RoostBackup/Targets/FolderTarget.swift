@@ -8,6 +8,7 @@ public actor FolderTarget: BackupTarget {
     private let files = SystemFiles()
     private let part: TargetPart
     private var held: OpenFile?
+    private var lockedFolder: stat = stat()
     /// Whether the lock was left by a run that did not end.
     public private(set) var followsKilledRun: Bool = false
     private var nodeDirectory: String?
@@ -21,10 +22,9 @@ public actor FolderTarget: BackupTarget {
     /// Names the data directory of a node, whose disk a backup must not fill. Throws if this folder is the node's.
     public func spare(_ directory: String?) throws {
         nodeDirectory = directory
-        var (own, other) = (stat(), stat())
+        var own: stat = stat()
         guard let directory, stat(description, &own) == 0 else { return }
-        for folder in ["", "/log", "/media"] where stat(directory + folder, &other) == 0 {
-            guard own.st_dev == other.st_dev, own.st_ino == other.st_ino else { continue }
+        for folder in ["", "/log", "/media"] where leads(directory + folder, to: own) {
             throw BackupError.target(description, reason: "it has the node's data. Name the folder for the backups")
         }
     }
@@ -73,6 +73,7 @@ public actor FolderTarget: BackupTarget {
     /// Syncs the bytes under another name, and then renames them.
     public func write(_ name: String, _ bytes: [UInt8]) throws {
         let unfinished: String = path("\(part.rawValue).unfinished")
+        try requireSameDisk()
         // A new file, so that neither the mode nor the target of a leftover counts.
         unlink(unfinished)
         defer { unlink(unfinished) }
@@ -106,13 +107,16 @@ public actor FolderTarget: BackupTarget {
         let code: Int32 = flock(descriptor, LOCK_EX | LOCK_NB) == 0 ? 0 : errno
         let file: OpenFile = OpenFile(descriptor: descriptor, path: name)
         // The last holder may have deleted the file since it was opened.
-        guard code == 0, isInPlace(file) else {
+        guard code == 0, stat(description, &lockedFolder) == 0, isInPlace(file) else {
             close(descriptor)
             throw code == 0 || code == EWOULDBLOCK ? BackupError.busy(lock: name) : failure(name, code)
         }
         held = file
         followsKilledRun = existed
     }
+
+    /// Throws if the locked folder is no longer at its path.
+    public func renewLock() async throws { try requireSameDisk() }
 
     /// Lets others write again.
     public func unlock() throws {
@@ -123,16 +127,19 @@ public actor FolderTarget: BackupTarget {
     }
 
     private func isInPlace(_ file: OpenFile) -> Bool {
-        var (opened, named): (stat, stat) = (stat(), stat())
-        return fstat(file.descriptor, &opened) == 0 && stat(file.path, &named) == 0
-            && (opened.st_dev, opened.st_ino) == (named.st_dev, named.st_ino)
+        var opened: stat = stat()
+        return fstat(file.descriptor, &opened) == 0 && leads(file.path, to: opened)
+    }
+
+    private func leads(_ path: String, to known: stat) -> Bool {
+        var named: stat = stat()
+        return stat(path, &named) == 0 && (named.st_dev, named.st_ino) == (known.st_dev, known.st_ino)
     }
 
     /// Another disk at this path has files of the same names, which belong to other backups.
     private func requireSameDisk() throws {
-        guard let held, !isInPlace(held) else { return }
-        throw BackupError.target(
-            description, reason: "\(part.lockPrefix) is gone or replaced. Check that the disk is mounted")
+        guard held != nil, !leads(description, to: lockedFolder) else { return }
+        throw BackupError.target(description, reason: "it is gone or replaced. Check that the disk is mounted")
     }
 
     /// By default, a node refuses files while less than a tenth of its disk is free. Backups that are tiny beside
