@@ -18,7 +18,7 @@ LIBC = ctypes.CDLL(None, use_errno=True)
 @contextlib.contextmanager
 def free_ports() -> Iterator[int]:
     """The first of 100 free ports. No other test gets them during the block, also not one of another checkout."""
-    for first in random.sample(BLOCKS, len(BLOCKS)):
+    for first in random.SystemRandom().sample(BLOCKS, len(BLOCKS)):
         with socket.socket(socket.AF_UNIX) as claim:
             try:
                 claim.bind(f"\0roost-ports-{first}")

@@ -27,10 +27,14 @@ def is_watched(world, message):
     return world.devices[message.device] in world.connected()
 
 
+def shows_gap(device, message):
+    gap = rf"^{message.author.name}(@\S+)?> \((waiting for this message|could not be read)"
+    return re.search(gap, device.output(), re.MULTILINE)
+
+
 def needs_sender(world, device, message):
     """Only the sending device can repair what a reader cannot open. Without it, the reader must see the gap."""
-    gap = rf"^{message.author.name}(@\S+)?> \((waiting for this message|could not be read)"
-    return not is_watched(world, message) and re.search(gap, device.output(), re.MULTILINE)
+    return not is_watched(world, message) and shows_gap(device, message)
 
 
 def has_left_without_devices(reader, message):
@@ -57,6 +61,14 @@ def is_named_as_former_member(world, reader, message):
     """A group's marks speak of its present members. After a restore, a line names a former one."""
     is_named = f"lost your messages to {reader.name}," in printed_after(world, message)
     return isinstance(message.chat, Group) and reader in message.at_risk and is_named
+
+
+def is_author_warned(world, reader, message):
+    """A reader's report goes to the group, which the author has left. Both must be told what they can know."""
+    is_warned = "with one tick may not reach everybody" in printed_after(world, message)
+    sees_gap = any(shows_gap(device, message) for device in devices_ever(world, reader))
+    is_open = isinstance(message.chat, Group) and mark(world, message) == "✓"
+    return is_open and is_warned and message.author in message.chat.former and sees_gap
 
 
 def kind_of(message):
@@ -106,7 +118,7 @@ def ticks(world):
             detail = f"{reader.name} lacks {message.text} {state}"
             if state == "✓✓" and isinstance(message.chat, Group) and reader in message.chat.members:
                 yield Finding("no tick of a group's message is false", detail)
-            if not is_named_as_former_member(world, reader, message):
+            if not any(told(world, reader, message) for told in (is_named_as_former_member, is_author_warned)):
                 yield Finding(TOLD_RULE, detail)
 
 

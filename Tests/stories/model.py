@@ -76,8 +76,11 @@ class Group(Owner):
     awaited: list[Account] = field(default_factory=list)
     # Members with a name that was given back. Their own lists get the group when the loss is accepted.
     unlisted: list[Account] = field(default_factory=list)
+    # They have lost a seat, and may have a new one.
+    former: set[Account] = field(default_factory=set)
 
     def unseat(self, account):
+        self.former.add(account)
         self.members = [member for member in self.members if member is not account]
         if self.admin is account:
             self.admin = None

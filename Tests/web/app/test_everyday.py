@@ -215,7 +215,7 @@ def test_a_group_in_which_only_admins_write(world):
     tom.say("/link")
     mira.see_no(".link")
     tom.say(f"/remove {jonas.name}")
-    jonas.see(".barrier", "no longer in this group")
+    jonas.see(".barrier", "no longer in this group. Your messages with one tick may not reach")
     review(jonas, "left", showing(details, ".side .hero"))
     jonas.see_no(".side .row", "Leave the group")
     jonas.push("Delete for me")

@@ -111,6 +111,9 @@ extension ChatSession {
     private func show(_ message: RoostClient.Message) async throws {
         if message.isUnread, peer == nil, !hasChosen { try await talk(to: message.conversation) }
         view.add(.message(try await ShownMessage(message, of: client)))
+        if case .groupChanged(let change) = message.body, let user = await client.user, change.ousts(user) {
+            note("your messages with one tick may not reach everybody in this group, and you may not hear of that")
+        }
         guard !message.isOwn else { return try await refreshStatus() }
         if view.isInteractive, message.isUnread, case .file = message.body { note("/save \(message.id) saves it") }
         if message.conversation == peer { status.standing.typing = nil }

@@ -15,7 +15,7 @@ import { deleteChat } from "../details/chat-removal.js";
  */
 export function barrierSentence(home, chat) {
     switch (home.barrierOf(chat)) {
-        case "left": return t("You are no longer in this group.");
+        case "left": return t("You are no longer in this group. Your messages with one tick may not reach everybody.");
         case "deleted": return t("This account was deleted.");
         case "blocked": return t("You have blocked {name}.", { name: home.titleOf(chat) });
         case "adminsOnly": return t("Only admins can write here. You can react and vote.");
