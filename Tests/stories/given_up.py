@@ -150,6 +150,7 @@ def lose_account(model, account):
             group.unseat(account)
             group.doubtful.append(account)
             group.awaited.append(account)
+            model.closed.add(account.name)
     for message in model.messages:
         message.due.pop(account, None)
         # Nobody can fetch the keys that open it.

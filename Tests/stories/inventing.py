@@ -25,6 +25,8 @@ PERCENT = strategies.sampled_from(range(100))
 STEPS = {name: kind.every() for name, kind in KINDS.items()}
 # With fewer pairs left, stories go straight for them.
 LATE = len(KINDS) ** 2 // 4
+# How often drafts are made while none has a new pair.
+ROUNDS_MAX = 8
 
 
 def choose(data, weights):
@@ -68,8 +70,11 @@ class Author(stateful.RuleBasedStateMachine):
             self.drafts.append(self)
 
     def possible(self, names, is_wanted=bool):
-        steps = {name: [step for step in STEPS[name] if step.is_possible(self.model)] for name in sorted(names)}
+        steps = {name: filter(self.is_worth_trying, STEPS[name]) for name in sorted(names)}
         return {name: wanted for name, found in steps.items() if (wanted := list(filter(is_wanted, found)))}
+
+    def is_worth_trying(self, step):
+        return step.is_possible(self.model) and not (self.is_late and step.may_be_declined(self.model))
 
     def is_new(self, step):
         return bool(pairs.ending_with(self.trail, step.kind, step.subjects(self.model)) & self.unmet)
@@ -96,5 +101,8 @@ class Author(stateful.RuleBasedStateMachine):
 def invent(seed, table):
     """The draft with the most pairs that the table lacks. It has a `story` and a `trail`."""
     unmet, drafts = set(table.unmet()), []
-    stateful.run_state_machine_as_test(hypothesis.seed(seed)(lambda: Author(unmet, drafts)), settings=SETTINGS)
+    for each in range(seed, seed + ROUNDS_MAX * 2**32, 2**32):
+        stateful.run_state_machine_as_test(hypothesis.seed(each)(lambda: Author(unmet, drafts)), settings=SETTINGS)
+        if not unmet or any(draft.unmet != unmet for draft in drafts):
+            break
     return max(drafts, key=lambda draft: (len(pairs.of(draft.trail) & unmet), len(pairs.of(draft.trail))))

@@ -32,6 +32,10 @@ class Step:
     def allowed(self, model):
         return True
 
+    def may_be_declined(self, model):
+        """A guess, for stories that aim at a pair."""
+        return False
+
     def urge(self, model):
         """A factor for its chance to be the next step."""
         return 1

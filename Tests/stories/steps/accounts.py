@@ -20,6 +20,9 @@ class SignUp(Step):
         is_free = model.state(self.name) in ("free", "released", "lost")
         return model.serves(self.region) and is_free
 
+    def may_be_declined(self, model):
+        return self.name in model.closed
+
     def home(self, model):
         """A released name may begin again in its last home. The step moves it there if it does not."""
         return model.holder(self.name).home if model.state(self.name) == "released" else self.region
@@ -76,10 +79,13 @@ class GiveBack(SignUp):
     """The operator adds the account of a person whom an open loss lists. It has the lost one's seats."""
 
     weight = 2
-    needs = "link_region", "unlink_region"
+    needs = "link_region", "unlink_region", "make_group"
 
     def allowed(self, model):
         return super().allowed(model) and model.state(self.name) == "lost"
+
+    def may_be_declined(self, model):
+        return self.name not in model.closed or bool(model.holder(self.name).former_homes)
 
     def perform(self, world):
         if self.name not in world.closed_names():
@@ -98,6 +104,9 @@ class GiveBack(SignUp):
                 group.doubtful = [each for each in group.doubtful if each not in account.earlier]
                 group.members.append(account)
                 group.unlisted.append(account)
+                for message in model.messages:
+                    if message.chat is group and lost in message.allowed:
+                        message.allowed.append(account)
             elif lost in group.doubtful:
                 group.doubtful.append(account)
 
@@ -186,10 +195,13 @@ class Delete(Step):
 
 class Release(Step):
     name: str
-    needs = ("delete",)
+    needs = "delete", "accept_losses"
 
     def allowed(self, model):
         return model.state(self.name) == "deleted"
+
+    def may_be_declined(self, model):
+        return bool(model.closed)
 
     def perform(self, world):
         site = world.home(self.name)

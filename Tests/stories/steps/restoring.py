@@ -240,5 +240,6 @@ class AcceptLosses(Step):
         assert not world.closed_names(), "names stay closed"
 
     def note(self, model):
+        model.closed.clear()
         for group in model.groups.values():
             group.awaited, group.unlisted = [], []
