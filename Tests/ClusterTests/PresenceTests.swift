@@ -73,7 +73,7 @@ extension ClusterProcessTests {
 
                 await bob.disconnect()
                 // The owner may keep the notice longer than a gateway has estimated.
-                try await Task.sleep(for: Duration.seconds(5) - seen.duration(to: .now))
+                try await Task.sleep(for: Duration.milliseconds(5100) - seen.duration(to: .now))
                 try await bob.connect(to: cluster[2])
                 try await bob.drained()
                 // A stored notice would come before this new one.

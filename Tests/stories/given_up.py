@@ -144,7 +144,8 @@ def lose_files(model, region, since):
 
 
 def lose_account(model, account):
-    account.state = "lost"
+    if account.state != "lost":
+        account.state, account.lost_at = "lost", model.now
     for group in model.groups.values():
         if account in group.members:
             group.unseat(account)

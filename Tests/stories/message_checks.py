@@ -27,8 +27,8 @@ def is_watched(world, message):
     return world.devices[message.device] in world.connected()
 
 
-def shows_gap(device, message):
-    gap = rf"^{message.author.name}(@\S+)?> \((waiting for this message|could not be read)"
+def shows_gap(device, message, place=r"(@\S+)?"):
+    gap = rf"^{message.author.name}{place}> \((waiting for this message|could not be read)"
     return re.search(gap, device.output(), re.MULTILINE)
 
 
@@ -65,10 +65,11 @@ def is_named_as_former_member(world, reader, message):
 
 def is_author_warned(world, reader, message):
     """A reader's report goes to the group, which the author has left. Both must be told what they can know."""
-    is_warned = "with one tick may not reach everybody" in printed_after(world, message)
-    sees_gap = any(shows_gap(device, message) for device in devices_ever(world, reader))
-    is_open = isinstance(message.chat, Group) and mark(world, message) == "✓"
-    return is_open and is_warned and message.author in message.chat.former and sees_gap
+    title = f"{message.chat.name}{message.chat.born}"
+    is_warned = f"{title}: if an earlier message of yours has one tick" in printed_after(world, message)
+    # A new device may not know the title yet.
+    sees_gap = any(shows_gap(device, message, rf"@({title}|~\w+)") for device in devices_ever(world, reader))
+    return is_warned and sees_gap and mark(world, message) == "✓"
 
 
 def kind_of(message):

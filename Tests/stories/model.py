@@ -51,6 +51,7 @@ class Account(Owner):
     saved: int | None = None
     # The lost accounts of the same person, if an operator has given the name back.
     earlier: list["Account"] = field(default_factory=list)
+    lost_at: int = 0
 
     @property
     def exists(self):
@@ -76,11 +77,8 @@ class Group(Owner):
     awaited: list[Account] = field(default_factory=list)
     # Members with a name that was given back. Their own lists get the group when the loss is accepted.
     unlisted: list[Account] = field(default_factory=list)
-    # They have lost a seat, and may have a new one.
-    former: set[Account] = field(default_factory=set)
 
     def unseat(self, account):
-        self.former.add(account)
         self.members = [member for member in self.members if member is not account]
         if self.admin is account:
             self.admin = None

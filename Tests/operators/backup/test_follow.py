@@ -176,6 +176,8 @@ def test_a_chosen_time_needs_no_later_key_and_hides_no_damage(site):
     finish(site.roost, "key", "new", site.folder / "key")
     site.target = [site.backups, "--key", site.folder / "key"]
     site.follow()
+    nodes.register(site.node, "carol")
+    site.wait_until_saved()
     site.target = [site.backups]
     site.restore("--number", 1, "--until", until)
     assert set(site.users()) == {"alice"}

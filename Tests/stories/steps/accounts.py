@@ -105,7 +105,7 @@ class GiveBack(SignUp):
                 group.members.append(account)
                 group.unlisted.append(account)
                 for message in model.messages:
-                    if message.chat is group and lost in message.allowed:
+                    if message.chat is group and message.time > lost.lost_at:
                         message.allowed.append(account)
             elif lost in group.doubtful:
                 group.doubtful.append(account)

@@ -64,10 +64,7 @@ extension History {
         if case .groupChanged(let change) = body {
             if let name = change.name { try setTitle(name, of: arrival.conversation) }
             try followWriters(change, in: arrival.conversation)
-            let gone: [String]? = change.event == .left ? [change.by] : change.event == .removed ? change.members : nil
-            if change.event == .dissolved || gone?.contains(user) == true {
-                try GroupReach.forget(arrival.conversation, in: self)
-            }
+            if change.ousts(user) { try GroupReach.forget(arrival.conversation, in: self) }
         }
         try report(id) { placeholder == nil ? .message($0) : .changed($0) }
     }

@@ -16,6 +16,11 @@ extension RoostClient {
         /// The group's new name.
         public let name: String?
 
+        /// Whether it ends this person's membership.
+        package func ousts(_ user: String) -> Bool {
+            event == .dissolved || event == .left && by == user || event == .removed && members?.contains(user) == true
+        }
+
         /// The change as an English sentence.
         public var description: String {
             let whom = (members ?? []).joined(separator: ", ")

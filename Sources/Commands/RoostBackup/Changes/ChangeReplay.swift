@@ -52,8 +52,13 @@ public struct ChangeReplay: Sendable {
             faults.append(archive.unusable(FileName(number: laterBase), .missing))
         }
         if spansChosenTime {
-            // Newer series need no key then. Damage that was seen still counts: a clock may have been set back.
-            faults.removeAll { if case .needsKey = $0.fault { true } else { false } }
+            // Newer series need no key or later release then. Damage still counts: a clock may have been set back.
+            faults.removeAll {
+                switch $0.fault {
+                case .needsKey, .newer: true
+                default: false
+                }
+            }
             laterBase = nil
         }
         fault = faults.first

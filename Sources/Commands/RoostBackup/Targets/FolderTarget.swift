@@ -8,7 +8,8 @@ public actor FolderTarget: BackupTarget {
     private let files = SystemFiles()
     private let part: TargetPart
     private var held: OpenFile?
-    private var lockedFolder: stat = stat()
+    /// The folder at the first try for the lock. Pruning goes on if a full disk refuses that.
+    private var claimed: stat?
     /// Whether the lock was left by a run that did not end.
     public private(set) var followsKilledRun: Bool = false
     private var nodeDirectory: String?
@@ -100,6 +101,8 @@ public actor FolderTarget: BackupTarget {
     public func lock() throws {
         guard held == nil else { return }
         try explained { try files.makeDirectory(description) }
+        var folder: stat = stat()
+        if claimed == nil, stat(description, &folder) == 0 { claimed = folder }
         let name: String = path(part.lockPrefix)
         let existed: Bool = files.exists(name)
         let descriptor: Int32 = open(name, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o600)
@@ -107,9 +110,11 @@ public actor FolderTarget: BackupTarget {
         let code: Int32 = flock(descriptor, LOCK_EX | LOCK_NB) == 0 ? 0 : errno
         let file: OpenFile = OpenFile(descriptor: descriptor, path: name)
         // The last holder may have deleted the file since it was opened.
-        guard code == 0, stat(description, &lockedFolder) == 0, isInPlace(file) else {
+        guard code == 0, isInPlace(file) else {
             close(descriptor)
-            throw code == 0 || code == EWOULDBLOCK ? BackupError.busy(lock: name) : failure(name, code)
+            guard code == 0 || code == EWOULDBLOCK else { throw failure(name, code) }
+            claimed = nil
+            throw BackupError.busy(lock: name)
         }
         held = file
         followsKilledRun = existed
@@ -120,6 +125,7 @@ public actor FolderTarget: BackupTarget {
 
     /// Lets others write again.
     public func unlock() throws {
+        claimed = nil
         guard let file = held.take() else { return }
         defer { files.close(file) }
         // While its disk was away, another process may have made a lock of this name.
@@ -138,7 +144,7 @@ public actor FolderTarget: BackupTarget {
 
     /// Another disk at this path has files of the same names, which belong to other backups.
     private func requireSameDisk() throws {
-        guard held != nil, !leads(description, to: lockedFolder) else { return }
+        guard let claimed, !leads(description, to: claimed) else { return }
         throw BackupError.target(description, reason: "it is gone or replaced. Check that the disk is mounted")
     }
 

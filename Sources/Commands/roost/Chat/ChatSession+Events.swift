@@ -112,7 +112,8 @@ extension ChatSession {
         if message.isUnread, peer == nil, !hasChosen { try await talk(to: message.conversation) }
         view.add(.message(try await ShownMessage(message, of: client)))
         if case .groupChanged(let change) = message.body, let user = await client.user, change.ousts(user) {
-            note("your messages with one tick may not reach everybody in this group, and you may not hear of that")
+            let title: String = try await client.conversation(message.conversation).title
+            note("\(title): if an earlier message of yours has one tick, it may not reach everybody")
         }
         guard !message.isOwn else { return try await refreshStatus() }
         if view.isInteractive, message.isUnread, case .file = message.body { note("/save \(message.id) saves it") }

@@ -33,12 +33,6 @@ extension RoostClient.Group {
     }
 }
 
-extension RoostClient.GroupChange {
-    func ousts(_ user: String) -> Bool {
-        event == .dissolved || event == .left && by == user || event == .removed && members?.contains(user) == true
-    }
-}
-
 extension RoostClient.Transfer {
     /// What the user should know; `nil` if the status line or a message shows it.
     var sentence: String? {
