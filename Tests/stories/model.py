@@ -185,6 +185,12 @@ class Model:
             due={reader: list(reader.devices) for reader in readers}, allowed=[author, *readers, *others],
             has_file=has_file))
 
+    def end_files(self, name):
+        """The nodes delete them with the account, or when its name is freed."""
+        for message in self.messages:
+            if message.author.name == name:
+                self.files.pop(message.time, None)
+
     def store_file(self, name):
         # A device that has moved may still be connected to a former home.
         self.files[self.now] = self.day, {self.holder(name).home, *self.holder(name).former_homes}

@@ -445,6 +445,15 @@ def test_an_older_copy_of_the_target_is_reported_by_one_run(operator):
     assert operator.problems() == {}
 
 
+def test_a_lost_backup_takes_no_older_one_with_it(operator):
+    operator.save("--keep", 1)
+    operator.save("--keep", 30)
+    for file in operator.target.glob("backup-000002*"):
+        file.unlink()
+    assert "The next run uses --keep 1" in operator.run("backup", operator.target).stderr
+    operator.run("backup", "verify", operator.target, "--number", 1)
+
+
 def test_disks_that_take_turns_at_one_path_leave_no_problem(operator, tmp_path):
     for disk in [tmp_path / "one", tmp_path / "other"] * 2:
         if disk.exists():

@@ -64,6 +64,7 @@ class SignUp(Step):
         device.ask("/devices", answer="(?<!not linked), this device")
 
     def note(self, model):
+        model.end_files(self.name)
         self.add_account(model)
         model.regions[self.region].end("invitation")
 
@@ -185,9 +186,8 @@ class Delete(Step):
         account.end("password", "code", "file")
         for group in model.groups.values():
             group.unseat(account)
+        model.end_files(self.name)
         for message in model.messages:
-            if message.author is account:
-                model.files.pop(message.time, None)
             # A group learns only that the account has left.
             if message.chat is not account:
                 message.due.pop(account, None)

@@ -241,5 +241,8 @@ class AcceptLosses(Step):
 
     def note(self, model):
         model.closed.clear()
+        for name in NAMES:
+            if model.state(name) == "lost":
+                model.end_files(name)
         for group in model.groups.values():
             group.awaited, group.unlisted = [], []

@@ -103,8 +103,14 @@ public struct BackupRun: Sendable {
         // The search before the stamp has recorded all that it found.
         pruning.search = index.notes?.isStamped == true ? nil : search
         var pruned: PruneRun.Outcome?
-        await observer.tidy {
-            pruned = try await pruning.prune(BackupArchive(target, keys: keys), saved, &catalog)
+        if loss == .backup, change.last == nil {
+            observer.warn(
+                "No backup was deleted, because the lost one may have kept more. The next run uses --keep "
+                    + "\(retention.last): set that again if it was higher, and the weekly and monthly numbers too.")
+        } else {
+            await observer.tidy {
+                pruned = try await pruning.prune(BackupArchive(target, keys: keys), saved, &catalog)
+            }
         }
         await mend(catalog.halved.filter { pruned?.staying[$0] != nil }, in: archive)
         return Outcome(

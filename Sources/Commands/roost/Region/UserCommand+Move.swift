@@ -41,7 +41,8 @@ extension UserCommand {
                 throw Refused("The move was given up, and \(user.name) stays in \(answer.home). See roost region list.")
             }
             Output.warning(
-                "Back up \(region) after the move, unless it saves each change: older backups lack the account.")
+                "Back up \(region) after the move: older backups lack the account, "
+                    + "and a follower does not save its waiting messages.")
             if user.json { return try printJSON(answer) }
             print("\(user.name) is \(answer.home == region ? "at home in" : "moving to") \(region).")
         }
