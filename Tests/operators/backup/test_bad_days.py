@@ -445,12 +445,13 @@ def test_an_older_copy_of_the_target_is_reported_by_one_run(operator):
     assert operator.problems() == {}
 
 
-def test_a_lost_backup_takes_no_older_one_with_it(operator):
+@pytest.mark.parametrize("lose", [pathlib.Path.unlink, lambda file: file.write_bytes(b"")], ids=["gone", "empty"])
+def test_a_lost_backup_takes_no_older_one_with_it(operator, lose):
     operator.save("--keep", 1)
     operator.save("--keep", 30)
     for file in operator.target.glob("backup-000002*"):
-        file.unlink()
-    assert "The next run uses --keep 1" in operator.run("backup", operator.target).stderr
+        lose(file)
+    assert "may have had higher numbers" in operator.run("backup", operator.target).stderr
     operator.run("backup", "verify", operator.target, "--number", 1)
 
 

@@ -232,6 +232,9 @@ class AcceptLosses(Step):
     def perform(self, world):
         require(world, "losses")
         for name in world.closed_names():
+            # The model alone cannot tell which names are freed.
+            if world.model.state(name) == "lost":
+                world.model.end_files(name)
             for site in world.serving():
                 answer = request("POST", f"{site.node.url}/v1/users", {"name": name, "password": password(0)})
                 assert answer.status in (403, 409, 503), f"a sign-up of the lost {name} gets {answer.status}"
@@ -241,8 +244,5 @@ class AcceptLosses(Step):
 
     def note(self, model):
         model.closed.clear()
-        for name in NAMES:
-            if model.state(name) == "lost":
-                model.end_files(name)
         for group in model.groups.values():
             group.awaited, group.unlisted = [], []

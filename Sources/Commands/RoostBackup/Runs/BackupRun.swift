@@ -51,8 +51,8 @@ public struct BackupRun: Sendable {
     public func run(now: WallTime) async throws -> Outcome {
         let facts: ClusterFacts = try await cluster.facts()
         guard !facts.isNewer else { throw BackupError.newerCluster }
-        try await target.lock()
         do {
+            try await target.lock()
             let outcome: Outcome = try await runLocked(facts, now: now)
             await observer.tidy { try await target.unlock() }
             return outcome
@@ -97,20 +97,15 @@ public struct BackupRun: Sendable {
         {
             observer.remark("The cluster could not note this backup, so no run will notice if the target loses it.")
         }
-        catalog.add(index)
         var pruning = PruneRun(target, asking: cluster, observer: observer)
+        let isRuleLost: Bool = catalog.lacksRule(after: loss)
+        catalog.add(index)
         (pruning.change, pruning.changes, pruning.readsNewest) = (change, changes, false)
         // The search before the stamp has recorded all that it found.
         pruning.search = index.notes?.isStamped == true ? nil : search
         var pruned: PruneRun.Outcome?
-        if loss == .backup, change.last == nil {
-            observer.warn(
-                "No backup was deleted, because the lost one may have kept more. The next run uses --keep "
-                    + "\(retention.last): set that again if it was higher, and the weekly and monthly numbers too.")
-        } else {
-            await observer.tidy {
-                pruned = try await pruning.prune(BackupArchive(target, keys: keys), saved, &catalog)
-            }
+        await observer.tidy {
+            pruned = try await pruning.prune(BackupArchive(target, keys: keys), saved, &catalog, isRuleLost: isRuleLost)
         }
         await mend(catalog.halved.filter { pruned?.staying[$0] != nil }, in: archive)
         return Outcome(

@@ -18,6 +18,8 @@ public struct PruneRun: Sendable {
         case unproven
         /// The index of the newest backup is missing, so nobody knows which packs it needs.
         case unindexed
+        /// The lost newest backup may have had a rule that keeps more.
+        case lostRule
         /// The backup that would stay cannot be read, for this reason.
         case unread(String)
 
@@ -30,6 +32,7 @@ public struct PruneRun: Sendable {
             case .clockJump: "the clock seems to have jumped between the last two backups: check it"
             case .setback: "the cluster has lost changes that they may have"
             case .unindexed: "the newest packs have no index: put it back, or make a backup"
+            case .lostRule: "a lost backup may have had higher numbers for --keep: give them to the next run again"
             case .unproven: "the cluster may lack data that they have: make a backup, then see roost losses"
             case .unread(let reason): "the backup that would stay cannot be read: \(reason)"
             }
@@ -116,7 +119,9 @@ public struct PruneRun: Sendable {
                 in: archive, catalog, changes: changes, keys: keys, asking: search?.cluster, observer: observer)
             // A dry run takes no lock, so it still sees that of a killed run.
             let hadLock: Bool = await target.followsKilledRun || isDryRun && archive.hasLock
-            var outcome: Outcome = try await prune(archive, saved, &catalog, wasKilled: hadLock && loss != .backup)
+            let isRuleLost: Bool = catalog.lacksRule(after: loss)
+            var outcome: Outcome = try await prune(
+                archive, saved, &catalog, isRuleLost: isRuleLost, wasKilled: hadLock && loss != .backup)
             if loss != nil { outcome.hasFoundDamage = true }
             for backup in catalog.backups where backup.isDamaged && outcome.staying[backup.number] != nil {
                 observer.warn("Backup \(backup.number) needs a file that is damaged or missing.")
@@ -147,7 +152,8 @@ public struct PruneRun: Sendable {
     /// The caller has the lock. It deletes only after it has read the backups that take the place of the others.
     /// `wasKilled` says whether packs after the newest backup seem to be those of a killed run.
     func prune(
-        _ archive: BackupArchive, _ saved: ChangeArchive?, _ catalog: inout BackupCatalog, wasKilled: Bool = false
+        _ archive: BackupArchive, _ saved: ChangeArchive?, _ catalog: inout BackupCatalog, isRuleLost: Bool,
+        wasKilled: Bool = false
     ) async throws -> Outcome {
         let retention: Retention = catalog.retention.changed(by: change)
         let strays = StrayFiles(in: archive, catalog)
@@ -161,6 +167,8 @@ public struct PruneRun: Sendable {
             hold = .unindexed
         } else if !isDue {
             hold = nil
+        } else if isRuleLost, cluster != nil, only == nil, !plan.replaced.isEmpty {
+            hold = hold ?? .lostRule
         }
 
         var reading = PackReading(archive, observer: observer, pacePercent: 100)

@@ -77,6 +77,11 @@ public struct BackupCatalog: Sendable {
         }
     }
 
+    /// Whether the newest index is lost, and with it the numbers that the operator has set last.
+    func lacksRule(after loss: TargetLoss?) -> Bool {
+        loss == .backup || unusable.contains { $0.number > newest?.number ?? 0 }
+    }
+
     private static func entry(of index: BackupIndex) -> Entry {
         var backup = Retention.Backup(number: index.number, time: index.time)
         backup.lacksData = index.notes?.lacksData == true

@@ -100,9 +100,10 @@ public actor FolderTarget: BackupTarget {
     /// Locks a file, which the system lets go however the process ends.
     public func lock() throws {
         guard held == nil else { return }
+        try requireSameDisk()
         try explained { try files.makeDirectory(description) }
         var folder: stat = stat()
-        if claimed == nil, stat(description, &folder) == 0 { claimed = folder }
+        if stat(description, &folder) == 0 { claimed = folder }
         let name: String = path(part.lockPrefix)
         let existed: Bool = files.exists(name)
         let descriptor: Int32 = open(name, O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0o600)
@@ -112,9 +113,7 @@ public actor FolderTarget: BackupTarget {
         // The last holder may have deleted the file since it was opened.
         guard code == 0, isInPlace(file) else {
             close(descriptor)
-            guard code == 0 || code == EWOULDBLOCK else { throw failure(name, code) }
-            claimed = nil
-            throw BackupError.busy(lock: name)
+            throw code == 0 || code == EWOULDBLOCK ? BackupError.busy(lock: name) : failure(name, code)
         }
         held = file
         followsKilledRun = existed
