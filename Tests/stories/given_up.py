@@ -144,8 +144,7 @@ def lose_files(model, region, since):
 
 
 def lose_account(model, account):
-    if account.state != "lost":
-        account.state, account.lost_at = "lost", model.now
+    account.state = "lost"
     for group in model.groups.values():
         if account in group.members:
             group.unseat(account)

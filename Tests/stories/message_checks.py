@@ -72,6 +72,12 @@ def is_author_warned(world, reader, message):
     return is_warned and sees_gap and mark(world, message) == "✓"
 
 
+def has_waited_for(world, account, message):
+    """A name that is given back has its seats, with the messages that the lost account never got."""
+    return isinstance(message.chat, Group) and any(
+        lost in message.allowed and not has_shown(world, lost, message) for lost in account.earlier)
+
+
 def kind_of(message):
     return "a group's message" if isinstance(message.chat, Group) else "a message"
 
@@ -134,6 +140,6 @@ def histories(world):
                 yield Finding("a message is shown once", detail)
             if message.time < latest.get(stream, 0):
                 yield Finding("messages are shown in order", detail)
-            if account not in message.allowed:
+            if account not in message.allowed and not has_waited_for(world, account, message):
                 yield Finding("only its readers get a message", detail)
             latest[stream] = message.time

@@ -51,7 +51,6 @@ class Account(Owner):
     saved: int | None = None
     # The lost accounts of the same person, if an operator has given the name back.
     earlier: list["Account"] = field(default_factory=list)
-    lost_at: int = 0
 
     @property
     def exists(self):

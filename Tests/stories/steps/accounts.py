@@ -105,9 +105,6 @@ class GiveBack(SignUp):
                 group.doubtful = [each for each in group.doubtful if each not in account.earlier]
                 group.members.append(account)
                 group.unlisted.append(account)
-                for message in model.messages:
-                    if message.chat is group and message.time > lost.lost_at:
-                        message.allowed.append(account)
             elif lost in group.doubtful:
                 group.doubtful.append(account)
 
