@@ -1,5 +1,7 @@
 """Operators back up, follow the changes, restore, and accept what is lost."""
 
+import re
+
 from harness.http_client import request
 from operators.damage.servers import eventually
 from operators.restoring.case import admin
@@ -110,7 +112,12 @@ class Restore(Step):
         world.wait_until_linked([site] if is_alone else world.sites.values())
 
     def fill(self, site, *options):
-        site.operate("restore", site.backups, "--expect", 1, *options)
+        """A backup without users needs its number if it was made during a loss."""
+        words = "restore", site.backups, "--expect", 1, *options
+        result = site.attempt(*words)
+        if refusal := re.search(r"backup (\d+) has no users", result.stderr):
+            result = site.attempt(*words, "--number", refusal[1])
+        assert result.returncode == 0, result.stdout + result.stderr
 
     def link_again(self, world):
         """The operator gives a name that both regions have to its later holder."""
