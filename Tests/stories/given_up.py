@@ -18,7 +18,7 @@ class Backup:
         def states(owners):
             return {each: copy_of(vars(each)) for each in owners if each.home == region}
 
-        self.changes_time = model.now
+        self.changes_time, self.is_linked = model.now, len(model.regions) > 1
         self.region = copy.deepcopy(model.regions[region])
         self.accounts = states(account for account in model.accounts if account.state != "lost")
         self.groups = states(model.groups.values())
@@ -153,6 +153,8 @@ def lose_account(model, account):
             model.closed.add(account.name)
     for message in model.messages:
         message.due.pop(account, None)
+        if message.chat is account:
+            model.closed.add(account.name)
         # Nobody can fetch the keys that open it.
         if message.author is account:
             message.due = {}

@@ -74,8 +74,8 @@ def is_author_warned(world, reader, message):
 
 def has_waited_for(world, account, message):
     """A name that is given back has its seats, with the messages that the lost account never got."""
-    return isinstance(message.chat, Group) and any(
-        lost in message.allowed and not has_shown(world, lost, message) for lost in account.earlier)
+    was_shown = any(has_shown(world, lost, message) for lost in account.earlier)
+    return message.chat in account.kept_seats and {*account.earlier} & {*message.allowed} and not was_shown
 
 
 def kind_of(message):

@@ -51,6 +51,7 @@ class Account(Owner):
     saved: int | None = None
     # The lost accounts of the same person, if an operator has given the name back.
     earlier: list["Account"] = field(default_factory=list)
+    kept_seats: list["Group"] = field(default_factory=list)
 
     @property
     def exists(self):

@@ -451,8 +451,9 @@ def test_a_lost_backup_takes_no_older_one_with_it(operator, lose):
     operator.save("--keep", 30)
     for file in operator.target.glob("backup-000002*"):
         lose(file)
-    assert "may have had higher numbers" in operator.run("backup", operator.target).stderr
+    assert "now uses --keep 1 " in operator.run("backup", operator.target).stderr
     operator.run("backup", "verify", operator.target, "--number", 1)
+    assert 1 in operator.save()["pruned"]["deleted"]
 
 
 def test_disks_that_take_turns_at_one_path_leave_no_problem(operator, tmp_path):

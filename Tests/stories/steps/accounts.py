@@ -86,7 +86,7 @@ class GiveBack(SignUp):
         return super().allowed(model) and model.state(self.name) == "lost"
 
     def may_be_declined(self, model):
-        return self.name not in model.closed or bool(model.holder(self.name).former_homes)
+        return self.name not in model.closed
 
     def perform(self, world):
         if self.name not in world.closed_names():
@@ -105,8 +105,10 @@ class GiveBack(SignUp):
                 group.doubtful = [each for each in group.doubtful if each not in account.earlier]
                 group.members.append(account)
                 group.unlisted.append(account)
+                account.kept_seats.append(group)
             elif lost in group.doubtful:
                 group.doubtful.append(account)
+                account.kept_seats.append(group)
 
 
 class Invite(Step):

@@ -106,10 +106,15 @@ class Restore(Step):
         site, is_alone = world.sites[self.region], other_than(self.region) not in world.model.regions
         site.wait_until_saved()
         site.replace_nodes()
-        self.fill(site, *options, *["--alone"] * is_alone)
+        self.fill(site, *options, *(["--alone"] if is_alone else ["--closed"] * self.would_open(world)))
         if not is_alone:
             self.link_again(world)
         world.wait_until_linked([site] if is_alone else world.sites.values())
+
+    def would_open(self, world):
+        """A backup from a time without links waits for none by itself, and would log out the other region's people."""
+        is_linked = is_followed(world.model, self.region) or world.model.backups[self.region].is_linked
+        return not is_linked and bool(knows(world.release, "reopen"))
 
     def fill(self, site, *options):
         """A backup without users needs its number if it was made during a loss."""
@@ -158,7 +163,8 @@ class RestoreClosed(Restore):
             body = {"name": name, "password": site.world.model.holder(name).password}
             answer = request("POST", f"{site.node.url}/v1/sessions", body)
             site.world.expect(answer.status == 503, "a closed restore keeps people out", f"{name} gets {answer.status}")
-        site.operate("reopen", *options)
+        if "--closed" not in options:
+            site.operate("reopen", *options)
 
 
 class RestoreUntil(Restore):

@@ -98,7 +98,12 @@ public struct BackupRun: Sendable {
             observer.remark("The cluster could not note this backup, so no run will notice if the target loses it.")
         }
         var pruning = PruneRun(target, asking: cluster, observer: observer)
-        let isRuleLost: Bool = catalog.lacksRule(after: loss)
+        let isRuleLost: Bool = catalog.lacksRule(after: loss, given: change)
+        if isRuleLost {
+            observer.warn(
+                "The target now uses --keep \(retention.last) --keep-weekly \(retention.weekly) --keep-monthly "
+                    + "\(retention.monthly). If the lost backup had higher numbers, give them to the next run.")
+        }
         catalog.add(index)
         (pruning.change, pruning.changes, pruning.readsNewest) = (change, changes, false)
         // The search before the stamp has recorded all that it found.

@@ -32,7 +32,7 @@ public struct PruneRun: Sendable {
             case .clockJump: "the clock seems to have jumped between the last two backups: check it"
             case .setback: "the cluster has lost changes that they may have"
             case .unindexed: "the newest packs have no index: put it back, or make a backup"
-            case .lostRule: "a lost backup may have had higher numbers for --keep: give them to the next run again"
+            case .lostRule: "a lost backup may have had higher numbers: give --keep, --keep-weekly and --keep-monthly"
             case .unproven: "the cluster may lack data that they have: make a backup, then see roost losses"
             case .unread(let reason): "the backup that would stay cannot be read: \(reason)"
             }
@@ -119,7 +119,7 @@ public struct PruneRun: Sendable {
                 in: archive, catalog, changes: changes, keys: keys, asking: search?.cluster, observer: observer)
             // A dry run takes no lock, so it still sees that of a killed run.
             let hadLock: Bool = await target.followsKilledRun || isDryRun && archive.hasLock
-            let isRuleLost: Bool = catalog.lacksRule(after: loss)
+            let isRuleLost: Bool = catalog.lacksRule(after: loss, given: change)
             var outcome: Outcome = try await prune(
                 archive, saved, &catalog, isRuleLost: isRuleLost, wasKilled: hadLock && loss != .backup)
             if loss != nil { outcome.hasFoundDamage = true }
@@ -167,7 +167,7 @@ public struct PruneRun: Sendable {
             hold = .unindexed
         } else if !isDue {
             hold = nil
-        } else if isRuleLost, cluster != nil, only == nil, !plan.replaced.isEmpty {
+        } else if isRuleLost, cluster != nil, only == nil, !plan.replaced.isSubset(of: catalog.unusable.map(\.number)) {
             hold = hold ?? .lostRule
         }
 

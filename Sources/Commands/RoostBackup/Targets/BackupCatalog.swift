@@ -78,8 +78,9 @@ public struct BackupCatalog: Sendable {
     }
 
     /// Whether the newest index is lost, and with it the numbers that the operator has set last.
-    func lacksRule(after loss: TargetLoss?) -> Bool {
-        loss == .backup || unusable.contains { $0.number > newest?.number ?? 0 }
+    func lacksRule(after loss: TargetLoss?, given change: Retention.Change) -> Bool {
+        guard [change.last, change.weekly, change.monthly].contains(nil) else { return false }
+        return loss == .backup || unusable.contains { $0.number > newest?.number ?? 0 }
     }
 
     private static func entry(of index: BackupIndex) -> Entry {
