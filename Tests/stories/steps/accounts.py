@@ -86,7 +86,9 @@ class GiveBack(SignUp):
         return super().allowed(model) and model.state(self.name) == "lost"
 
     def may_be_declined(self, model):
-        return self.name not in model.closed
+        lost = model.holder(self.name)
+        is_stranded = bool(lost.former_homes) and lost.home not in model.regions
+        return is_stranded or self.name not in model.closed
 
     def perform(self, world):
         if self.name not in world.closed_names():
