@@ -52,6 +52,8 @@ def unlink(model, region):
     for account in model.accounts:
         if account.home == region:
             lose_account(model, account)
+            if account.former_homes:
+                model.stranded.add(account.name)
     lose_files(model, region, since=0)
     model.has_gone_back = True
 
@@ -77,7 +79,7 @@ def restore(model, region):
     risk_messages(model, region, backup.time)
     lose_files(model, region, backup.time)
     for account in model.accounts:
-        if account in namesakes:
+        if account in namesakes or (account.state == "unknown" and len(model.regions) > 1):
             continue
         deleted = backup.files & {time for (_, time), is_open in account.grants.items() if not is_open}
         if account.home != region:
@@ -144,7 +146,7 @@ def lose_files(model, region, since):
 
 
 def lose_account(model, account):
-    account.state = "lost"
+    existed, account.state = account.exists, "lost"
     for group in model.groups.values():
         if account in group.members:
             group.unseat(account)
@@ -153,7 +155,7 @@ def lose_account(model, account):
             model.closed.add(account.name)
     for message in model.messages:
         message.due.pop(account, None)
-        if message.chat is account:
+        if message.chat is account and existed:
             model.closed.add(account.name)
         # Nobody can fetch the keys that open it.
         if message.author is account:

@@ -123,8 +123,8 @@ class Model:
         self.groups, self.backups, self.device_owners = {}, {}, {}
         self.regions = {"europe": Region(name="europe", born=0)}
         self.silent = None
-        # The names that an open loss probably lists.
-        self.closed = set()
+        # The names that an open loss probably lists, and those that cannot be given back.
+        self.closed, self.stranded = set(), set()
         self.has_gone_back = False
         # The day and the possible regions of each file, by the time of its step, as long as the nodes must have it.
         self.files = {}

@@ -345,6 +345,27 @@ class LostRegion(Globe):
         self.give_up()
         self.expect_closed_until_accepted(west, "bob")
 
+    def test_a_region_from_before_a_move_does_not_displace_the_later_state(self):
+        person(self.europe, "mover")
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        for name, end in ("ada", ["disable"]), ("mover", ["delete", "--yes"]):
+            self.operate(self.europe, "user", "move", name, "--region", "asia")
+            self.operate(self.asia, "user", *end, name)
+        self.back_up()
+        self.asia.kill()
+        self.restore(self.europe, "--alone")
+        self.restore(self.asia)
+        refusal = self.link(self.europe, self.asia, "asia", "--own-name", "europe", code=1)
+        self.assertIn("first asia with --alone", refusal)
+        self.assertNotIn("will be removed", refusal)
+        self.restore(self.asia, "--alone")
+        self.restore(self.europe)
+        self.link(self.asia, self.europe, "europe", "--own-name", "asia", "--drop-names")
+        wait_until_linked([self.europe, self.asia])
+        for name, state in ("ada", "disabled"), ("mover", "deleted"):
+            self.assertIn(state, self.operate(self.asia, "user", "show", name))
+        self.assertEqual(self.home(self.europe, "ada"), "asia")
+
     def test_a_name_of_a_forgotten_region_is_free_after_the_link_of_a_new_one(self):
         self.operate(self.europe, "backup", self.europe.folder / "backups")
         self.asia.kill()

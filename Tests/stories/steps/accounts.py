@@ -80,15 +80,13 @@ class GiveBack(SignUp):
     """The operator adds the account of a person whom an open loss lists. It has the lost one's seats."""
 
     weight = 2
-    needs = "link_region", "unlink_region", "make_group"
+    needs = "link_region", "unlink_region", "make_group", "back_up", "restore"
 
     def allowed(self, model):
         return super().allowed(model) and model.state(self.name) == "lost"
 
     def may_be_declined(self, model):
-        lost = model.holder(self.name)
-        is_stranded = bool(lost.former_homes) and lost.home not in model.regions
-        return is_stranded or self.name not in model.closed
+        return self.name not in model.closed - model.stranded
 
     def perform(self, world):
         if self.name not in world.closed_names():

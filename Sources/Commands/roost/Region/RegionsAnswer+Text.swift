@@ -48,7 +48,17 @@ extension RegionsAnswer {
         var lines: [String] = TextTable(["KIND", "EXISTS TWICE", "HOLDER", "OTHER HOLDER"], rows).lines
         if conflicts.count > rows.count { lines.append("… and \(conflicts.count - rows.count) more: --json lists all") }
         let namesake: Conflict? = conflicts.first { $0.kind == "name" && !$0.dropped }
-        if let namesake, restored == true {
+        if let moved = conflicts.first(where: { $0.newIsLater == true }) {
+            let (from, to): (String, String) = (moved.existing.region, moved.new.region)
+            lines.append(
+                """
+
+                \(moved.value) has moved to \(to), and \(from) was restored from before that move.
+                To keep the later state, restore both again: first \(to) with --alone, then link \(from) to it.
+                To keep the earlier one, add --drop-names. Deleted or disabled accounts, removed devices and old
+                passwords then work again.
+                """)
+        } else if let namesake, restored == true {
             let verb: String = namesake.existing.createdAtMs == nil ? "may have" : "has"
             lines.append(
                 """

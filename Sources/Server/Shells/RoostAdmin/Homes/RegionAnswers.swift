@@ -56,6 +56,8 @@ public struct RegionsAnswer: Codable, Sendable {
         public let new: Holder
         /// Whether the link takes it from `new`. Otherwise it prevents the link.
         public var dropped: Bool
+        /// Whether `new` has made a move that `existing` lacks, and so is the later state of one account.
+        public var newIsLater: Bool?
     }
 
     /// An account in a conflict.

@@ -44,6 +44,8 @@ struct RegionDesk: AdminFeature, Service {
     /// Why each of these regions cannot be reached, by its id.
     static let reach = Topic<RegionList, [String: String]>("reach", .json, .json, timeout: .seconds(10))
     static let users = Topic<Int, AccountDirectory.Page>("users", .json, .json, timeout: .seconds(60))
+    /// The version of a user's mark, or 0.
+    static let moves: Topic<String, UInt64> = Topic("moves", .json, .json, timeout: .seconds(15))
     static let drop = Topic<RegionsAnswer.Conflict, Void>("drop", .json, .emptyObject, timeout: .seconds(30))
     static let pushKeys = Topic<Void, [[UInt8]]>("push-keys", .emptyObject, .json, timeout: .seconds(15))
     static let adopt = Topic<Adoption, Void>("adopt", .json, .emptyObject, timeout: .seconds(90))
@@ -70,6 +72,7 @@ struct RegionDesk: AdminFeature, Service {
         }
         calls.answer(Self.reach) { await failures(among: $0.entries) }
         calls.answer(Self.users) { try await restoration.accounts.page(at: $0) }
+        calls.answer(Self.moves) { try await moves(of: $0) }
         calls.answer(Self.drop) { try await drop($0) }
         calls.answer(Self.pushKeys) { _ in try await control.pushKeys.all() }
         calls.answer(Self.adopt) { try await adopt($0) }
@@ -142,6 +145,13 @@ struct RegionDesk: AdminFeature, Service {
     }
 
     // MARK: Accounts
+
+    private func moves(of user: String) async throws -> UInt64 {
+        guard let name = UserName(user),
+            case .value(let mark) = await registers.perform(.read(Address(name).part(.home)))
+        else { throw Denial.retry("the home of an account cannot be read now: see roost status") }
+        return HomeMark(stored: mark)?.version ?? 0
+    }
 
     private func drop(_ conflict: RegionsAnswer.Conflict) async throws {
         guard let name = UserName(conflict.new.user), let home = ClusterID(conflict.existing.cluster) else {

@@ -241,7 +241,10 @@ struct RegionLinker: Sendable {
         }
         var conflicts: [RegionsAnswer.Conflict] = []
         for var conflict in comparison.conflicts where await !isMove(conflict, in: link) {
-            if link.isRestored, !conflict.dropped { conflict.dropped = try await isOutdatedCopy(conflict, in: link) }
+            if link.isRestored, !conflict.dropped, try await isOutdatedCopy(conflict, in: link) {
+                if try await hasMovedLater(conflict, in: link) { conflict.newIsLater = true }
+                conflict.dropped = conflict.newIsLater == nil
+            }
             conflicts.append(conflict)
         }
         answer.conflicts = conflicts
@@ -274,6 +277,15 @@ struct RegionLinker: Sendable {
             return false
         }
         return try await desk.registers.releaseTime(at: Address(name).part(.released)) ?? 0 <= saved ?? 0
+    }
+
+    /// The other region may come from a backup too, and from an earlier one.
+    private func hasMovedLater(_ conflict: RegionsAnswer.Conflict, in link: Link) async throws -> Bool {
+        guard let other = link.list.first(where: { "\($0.id)" == conflict.existing.cluster }), other.origin != other.id,
+            try await calls.isUpgraded(other), try await calls.isUpgraded(link.new)
+        else { return false }
+        let theirs: UInt64 = try await calls.ask(other, RegionDesk.moves, conflict.value)
+        return try await calls.ask(link.new, RegionDesk.moves, conflict.value) > theirs
     }
 
     private func hasMoved(_ holder: RegionsAnswer.Holder) async -> Bool {
