@@ -79,7 +79,7 @@ def restore(model, region):
     risk_messages(model, region, backup.time)
     lose_files(model, region, backup.time)
     for account in model.accounts:
-        if account in namesakes or (account.state == "unknown" and len(model.regions) > 1):
+        if account in namesakes or (account.may_be_back and len(model.regions) > 1):
             continue
         deleted = backup.files & {time for (_, time), is_open in account.grants.items() if not is_open}
         if account.home != region:
@@ -88,7 +88,7 @@ def restore(model, region):
                 account.saved = None
             if account in backup.accounts and account.state in ("released", "lost"):
                 # No other region knows any more that it had moved away, so it may be back.
-                account.state = "unknown"
+                account.state, account.may_be_back = "unknown", True
         elif account in backup.accounts:
             take_account_back(account, backup.accounts[account])
             if account.saved and account.saved > backup.time:
@@ -146,7 +146,9 @@ def lose_files(model, region, since):
 
 
 def lose_account(model, account):
-    existed, account.state = account.exists, "lost"
+    if not account.exists:
+        model.stranded.add(account.name)
+    account.state = "lost"
     for group in model.groups.values():
         if account in group.members:
             group.unseat(account)
@@ -155,7 +157,7 @@ def lose_account(model, account):
             model.closed.add(account.name)
     for message in model.messages:
         message.due.pop(account, None)
-        if message.chat is account and existed:
+        if message.chat is account:
             model.closed.add(account.name)
         # Nobody can fetch the keys that open it.
         if message.author is account:

@@ -51,6 +51,8 @@ class Account(Owner):
     saved: int | None = None
     # The lost accounts of the same person, if an operator has given the name back.
     earlier: list["Account"] = field(default_factory=list)
+    # Whether a former home may have it back from before its move.
+    may_be_back: bool = False
     kept_seats: list["Group"] = field(default_factory=list)
 
     @property

@@ -359,8 +359,10 @@ class LostRegion(Globe):
         self.assertIn("first asia with --alone", refusal)
         self.assertNotIn("will be removed", refusal)
         self.restore(self.asia, "--alone")
-        self.restore(self.europe)
-        self.link(self.asia, self.europe, "europe", "--own-name", "asia", "--drop-names")
+        self.restore(self.europe, "--closed")
+        link = self.asia, self.europe, "europe", "--own-name", "asia"
+        self.assertIn("To keep it deleted, add --drop-names", self.link(*link, code=1))
+        self.link(*link, "--drop-names")
         wait_until_linked([self.europe, self.asia])
         for name, state in ("ada", "disabled"), ("mover", "deleted"):
             self.assertIn(state, self.operate(self.asia, "user", "show", name))

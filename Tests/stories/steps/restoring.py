@@ -131,8 +131,7 @@ class Restore(Step):
         # After an unlink, nothing tells a deleted account from a namesake.
         is_doubtful = self.region not in model.regions and any(
             account.state == "deleted" and self.region in account.former_homes for account in model.accounts)
-        # The other region may have got such an account back from before its move.
-        is_doubtful |= any(account.state == "unknown" for account in model.backups[self.region].accounts)
+        is_doubtful |= any(account.may_be_back for account in model.backups[self.region].accounts)
         result = link(world, self.region, code=None if namesakes or is_doubtful else 0)
         said = result.stdout + result.stderr
         if result.returncode:

@@ -49,7 +49,7 @@ struct RegionCommand: AsyncParsableCommand {
         var ownName: String?
         @Flag(help: "Remove e-mail addresses and mobile numbers that exist twice from the other cluster's accounts.")
         var dropHandles: Bool = false
-        @Flag(help: "Remove a restored region's accounts whose names other people have taken since its backup.")
+        @Flag(help: "Remove a restored region's accounts whose names another region has too.")
         var dropNames: Bool = false
         @Flag(help: "Only show the plan.")
         var dryRun: Bool = false

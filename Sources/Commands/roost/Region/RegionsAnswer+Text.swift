@@ -47,27 +47,37 @@ extension RegionsAnswer {
         }
         var lines: [String] = TextTable(["KIND", "EXISTS TWICE", "HOLDER", "OTHER HOLDER"], rows).lines
         if conflicts.count > rows.count { lines.append("… and \(conflicts.count - rows.count) more: --json lists all") }
-        let namesake: Conflict? = conflicts.first { $0.kind == "name" && !$0.dropped }
+        let namesake: Conflict? = conflicts.first { $0.kind == "name" && !$0.dropped && $0.newIsLater == nil }
         if let moved = conflicts.first(where: { $0.newIsLater == true }) {
             let (from, to): (String, String) = (moved.existing.region, moved.new.region)
             lines.append(
                 """
 
                 \(moved.value) has moved to \(to), and \(from) was restored from before that move.
-                To keep the later state, restore both again: first \(to) with --alone, then link \(from) to it.
-                To keep the earlier one, add --drop-names. Deleted or disabled accounts, removed devices and old
-                passwords then work again.
+                To keep the later state, back up \(from) if people have used it since. Then restore all regions again:
+                first \(to) with --alone, the others with --closed. Link them in \(to), with --own-name.
+                To keep the earlier state, add --drop-names. Ended accounts, devices, passwords and seats in groups
+                then work again.
+                """)
+        }
+        if let namesake, restored == true, namesake.existing.state == "deleted" {
+            lines.append(
+                """
+
+                \(namesake.value) is deleted in \(namesake.existing.region). To keep it deleted, add --drop-names.
+                If that was another person's account, keep the restored one: run in \(namesake.existing.region)
+                  roost user release \(namesake.value)
                 """)
         } else if let namesake, restored == true {
             let verb: String = namesake.existing.createdAtMs == nil ? "may have" : "has"
             lines.append(
                 """
 
-                Another account \(verb) got the name \(namesake.value) since the backup. To keep the restored one,
+                Another account \(verb) got the name \(namesake.value) too. To keep the one in \(namesake.new.region),
                 run in \(namesake.existing.region):
                   roost user delete \(namesake.value)
                   roost user release \(namesake.value)
-                To keep the later accounts, and remove the restored ones, add --drop-names.
+                To remove all these accounts from \(namesake.new.region) instead, add --drop-names.
                 """)
         } else if let name = namesake?.value {
             lines.append(

@@ -285,7 +285,8 @@ struct RegionLinker: Sendable {
             try await calls.isUpgraded(other), try await calls.isUpgraded(link.new)
         else { return false }
         let theirs: UInt64 = try await calls.ask(other, RegionDesk.moves, conflict.value)
-        return try await calls.ask(link.new, RegionDesk.moves, conflict.value) > theirs
+        // The link of a third region can have raised the earlier copy's mark to the same version.
+        return try await calls.ask(link.new, RegionDesk.moves, conflict.value) >= max(theirs, 1)
     }
 
     private func hasMoved(_ holder: RegionsAnswer.Holder) async -> Bool {
