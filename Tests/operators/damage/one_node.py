@@ -201,7 +201,8 @@ class OneNode(Trial):
                 eventually(is_kept, path, content)
         if Fact(SENDER, "the account") not in missing:
             self.story.expect_told(self.node, [fact for fact in missing if self.can_be_reported(fact, missing)])
-        self.expect_service(self.node, missing)
+        # The node rewinds after a loss of unknown records, even if nobody needs them.
+        self.expect_service(self.node, missing, has_loss=not self.has_heads)
         before = self.site.indexes()
         self.site.back_up(self.node, "--keep", 1)
         assert set(before) < set(self.site.indexes()), "a backup is deleted while a loss is open"

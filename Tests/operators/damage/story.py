@@ -213,7 +213,7 @@ class Story:
         missing = self.missing(node)
         assert not missing, f"{where} lacks {missing}"
 
-    def write_on(self, node, missing=()):
+    def write_on(self, node, missing=(), has_loss=False):
         """A later message must reach each reader. A stream that has lost messages may have to begin again."""
         def has_arrived(reader, body):
             with Device(node, self.tokens[reader]) as device:
@@ -228,7 +228,7 @@ class Story:
                     continue
                 body = content(f"later to {to}", 100)
                 code = deliver(device, to, STREAM, number + 1 if is_known else 1, body)
-                if missing and code in ("SEQ_GAP", "SEQ_REUSED"):
+                if (missing or has_loss) and code in ("SEQ_GAP", "SEQ_REUSED"):
                     code = deliver(device, to, STREAM + 1, 1, body)
                 assert code is None, f"a later message to {to} gets {code}"
                 eventually(has_arrived, reader, body)

@@ -97,9 +97,9 @@ class Trial:
     def status(self):
         return next(entry for entry in admin(self.victim, "status") if entry["name"] == self.victim.folder.name)
 
-    def expect_service(self, node, missing=()):
+    def expect_service(self, node, missing=(), has_loss=False):
         """People go on."""
-        self.story.write_on(node, missing)
+        self.story.write_on(node, missing, has_loss)
         if self.name.startswith(("upload", "media", "nothing")):
             self.story.finish_upload(node)
             assert not set(self.story.missing(node)).difference(missing), "the finished upload cannot be read"

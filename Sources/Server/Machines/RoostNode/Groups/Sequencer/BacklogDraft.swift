@@ -1,7 +1,6 @@
 import RoostCore
 import RoostMessages
 import RoostRegisters
-import RoostRing
 
 /// A group's backlog as one round has read it, and what that round adds or delivers.
 struct BacklogDraft: Sendable {
@@ -13,8 +12,6 @@ struct BacklogDraft: Sendable {
     private var due: [GroupBacklog.Debt] = []
     /// The bodies that a majority of the owners has yet to store.
     private var batches: [[ReplicaRequest.Replicate.Entry]] = []
-    /// The owners that have answered without a body.
-    private var lacking: [StreamNumber: Set<NodeID>] = [:]
 
     /// Assumes an empty register. If that is wrong, the change is refused.
     init() {}
@@ -88,12 +85,6 @@ struct BacklogDraft: Sendable {
 
     func audience(of number: StreamNumber) -> [Group.Member] {
         due.filter { $0.numbers.contains(number) }.map(\.member)
-    }
-
-    /// Notes that an owner lacks a body. Returns whether all do, so that it is lost.
-    mutating func isLost(_ number: StreamNumber, lackedBy owner: NodeID, of owners: Owners) -> Bool {
-        lacking[number, default: []].insert(owner)
-        return lacking[number]?.isSuperset(of: owners) == true
     }
 
     /// Notes a delivery to all who are not cut off. Those whom no region has need nothing more.

@@ -25,6 +25,8 @@ extension GroupRound {
         var bodies: [GroupOrder.Item: GatewayReply.Fetched.Message] = [:]
         /// The authors of the streams whose bodies were read.
         var authors: [StreamKey: Address] = [:]
+        /// The owners that have answered without a body.
+        var lacking: [GroupOrder.Item: Set<NodeID>] = [:]
         /// Which owner to read bodies from, counted from this node.
         var source = 0
         /// The portion that is on its way.
@@ -87,14 +89,18 @@ extension GroupRound {
         fetchNext(now: now, into: &actions)
     }
 
-    /// Reads the next bodies, first from this node's own copy.
-    mutating func fetchNext(now: Instant, into actions: inout [Action]) {
-        let missing = delivery.chunk.compactMap { assignment -> (key: StreamKey, number: StreamNumber)? in
+    private var missingBodies: [(key: StreamKey, number: StreamNumber)] {
+        delivery.chunk.compactMap { assignment in
             guard case .message(let key, let number) = assignment.item, delivery.bodies[assignment.item] == nil,
                 !isFinished(assignment)
             else { return nil }
             return (key, number)
         }
+    }
+
+    /// Reads the next bodies, first from this node's own copy.
+    mutating func fetchNext(now: Instant, into actions: inout [Action]) {
+        let missing: [(key: StreamKey, number: StreamNumber)] = missingBodies
         guard let first = missing.first else { return fanOut(now: now, into: &actions) }
         let owners = ring.owners(of: slot)
         let source = owners[((owners.firstIndex(of: node) ?? 0) + delivery.source) % owners.count]
@@ -115,6 +121,27 @@ extension GroupRound {
         }
         // Otherwise this owner lacks them, and another one is asked. Requests go out one at a time.
         if isNews { fetchNext(now: now, into: &actions) } else { retryAt = now + GatewayMachine.staleRetryInterval }
+    }
+
+    /// Handles an answer without the next body. Returns whether the round can do without it.
+    mutating func passesMissing(in answer: GatewayReply.Fetched, of owner: NodeID) -> Bool {
+        guard let (key, number) = missingBodies.first, answer.messages.first?.number != number, !answer.isDamaged
+        else { return false }
+        if answer.watermark >= number {
+            // Another sequencer has delivered it.
+            if isCatchingUp { waiting[key, default: .init(author: group.part(.backlog))].watermark = answer.watermark }
+            return isCatchingUp
+        }
+        let item: GroupOrder.Item = .message(key, number)
+        if let author = answer.sender { delivery.authors[key] = author }
+        delivery.lacking[item, default: []].insert(owner)
+        guard delivery.lacking[item]?.isSuperset(of: ring.owners(of: slot)) == true,
+            isCatchingUp || delivery.authors[key] != nil
+        else { return false }
+        // Damage has destroyed it. All later messages would wait for its number.
+        delivery.bodies[item] = .init(
+            number: number, sentAt: answer.messages.first?.sentAt ?? 0, body: MessageContent.expired.bytes)
+        return true
     }
 
     // MARK: Fan-out

@@ -76,24 +76,6 @@ extension GroupRound {
         fetchNext(now: now, into: &actions)
     }
 
-    /// Handles an answer without the backlog's next body. Returns whether the round can do without it.
-    mutating func passesMissing(in answer: GatewayReply.Fetched, of owner: NodeID) -> Bool {
-        guard let next = delivery.chunk.first(where: { delivery.bodies[$0.item] == nil && !isFinished($0) }),
-            answer.messages.first?.number != next.number, !answer.isDamaged
-        else { return false }
-        if answer.watermark >= next.number {
-            // Another sequencer has delivered it.
-            waiting[.ofBacklog(of: group), default: .init(author: group.part(.backlog))].watermark = answer.watermark
-            return true
-        }
-        let owners: Owners = ring.owners(of: slot)
-        guard delivery.backlog?.isLost(next.number, lackedBy: owner, of: owners) == true else { return false }
-        // Damage has destroyed it. All later messages would wait for its number.
-        delivery.bodies[next.item] = .init(
-            number: next.number, sentAt: answer.messages.first?.sentAt ?? 0, body: MessageContent.expired.bytes)
-        return true
-    }
-
     /// Notes who has got the chunk and who has not, after its fan-out.
     mutating func updateBacklog(now: Instant, into actions: inout [Action]) {
         guard let snapshot else { return }
