@@ -359,7 +359,7 @@ class LostRegion(Globe):
         self.assertIn("first asia with --alone", refusal)
         self.assertNotIn("will be removed", refusal)
         self.restore(self.asia, "--alone")
-        self.restore(self.europe, "--closed")
+        self.restore(self.europe)
         link = self.asia, self.europe, "europe", "--own-name", "asia"
         self.assertIn("To keep it deleted, add --drop-names", self.link(*link, code=1))
         self.link(*link, "--drop-names")

@@ -55,7 +55,8 @@ extension RegionsAnswer {
 
                 \(moved.value) has moved to \(to), and \(from) was restored from before that move.
                 To keep the later state, back up \(from) if people have used it since. Then restore all regions again:
-                first \(to) with --alone, the others with --closed. Link them in \(to), with --own-name.
+                first \(to) with --alone, then the others. One whose backup has no links needs --closed.
+                Link them in \(to), with --own-name.
                 To keep the earlier state, add --drop-names. Ended accounts, devices, passwords and seats in groups
                 then work again.
                 """)
