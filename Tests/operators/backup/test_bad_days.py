@@ -433,6 +433,29 @@ def test_status_shows_what_verify_finds_until_a_run_has_replaced_it(operator, tm
     assert operator.problems() == {}
 
 
+def test_a_run_without_media_hides_no_damage_of_the_saved_files(operator):
+    operator.upload(nodes.register(operator.node, "alice"), 100_000)
+    operator.save()
+    flip(operator.packs(1)[-1], 50_000)
+    operator.run("backup", "verify", operator.target, code=2)
+    operator.save("--without-media")
+    assert "Backup 1 is the last one with files" in operator.problems().get("backupWarns", "")
+    operator.save()
+    assert operator.problems() == {}
+
+
+@pytest.mark.parametrize("has_folder", [False, True])
+def test_status_shows_that_verify_has_found_the_target_empty(operator, tmp_path, has_folder):
+    operator.save()
+    operator.run("backup", "verify", tmp_path / "mistyped", code=2)
+    assert operator.problems() == {}
+    shutil.rmtree(operator.target)
+    if has_folder:
+        operator.target.mkdir()
+    operator.run("backup", "verify", operator.target, code=2)
+    assert "has lost all backups" in operator.problems().get("backupWarns", "")
+
+
 def test_an_older_copy_of_the_target_is_reported_by_one_run(operator):
     for _ in range(3):
         operator.save()

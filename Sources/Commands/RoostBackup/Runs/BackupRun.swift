@@ -112,6 +112,13 @@ public struct BackupRun: Sendable {
         await observer.tidy {
             pruned = try await pruning.prune(BackupArchive(target, keys: keys), saved, &catalog, isRuleLost: isRuleLost)
         }
+        if files == nil, let last = catalog.backups.first(where: \.hasFiles), last.isDamaged,
+            pruned.map({ $0.staying[last.number] != nil }) ?? true
+        {
+            observer.warn(
+                "Backup \(last.number) is the last one with files, and is damaged. Make one with media, or delete it "
+                    + "with roost backup prune --number \(last.number).")
+        }
         await mend(catalog.halved.filter { pruned?.staying[$0] != nil }, in: archive)
         return Outcome(
             index: index, isDamaged: index.packs.contains { catalog.damaged.contains($0.name) },

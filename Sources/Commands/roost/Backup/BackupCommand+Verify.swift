@@ -1,5 +1,6 @@
 import ArgumentParser
 import RoostBackup
+import RoostOverview
 
 extension BackupCommand {
     struct Verify: AsyncParsableCommand {
@@ -17,7 +18,7 @@ extension BackupCommand {
 
         func run() async throws {
             try await options.open { opened in
-                let archive = try await BackupArchive(opened.target, keys: opened.keys)
+                let archive: BackupArchive = try await list(opened)
                 var check = BackupCheck(
                     archive, accounts: ClusterAccounts.self,
                     files: ClusterFiles.self, observer: opened.display)
@@ -48,6 +49,31 @@ extension BackupCommand {
                 try opened.display.result(listing, text: listing.backups.isEmpty ? "No backup has passed." : passed)
                 await tell(damage.filter(\.isLost), of: check, in: archive, on: opened.display)
                 try listing.requireNoFault(advice: Verify.advice(after: verdicts))
+            }
+        }
+
+        private func list(_ opened: TargetOptions.Opened) async throws -> BackupArchive {
+            do {
+                let archive: BackupArchive = try await BackupArchive(opened.target, keys: opened.keys)
+                if archive.numbers.isEmpty { await tellOfEmptyTarget(on: opened.display) }
+                return archive
+            } catch {
+                if case BackupError.noFolder = error { await tellOfEmptyTarget(on: opened.display) }
+                throw error
+            }
+        }
+
+        private func tellOfEmptyTarget(on display: BackupDisplay) async {
+            let target: String = options.fullName
+            do {
+                try await node.find().withAdmin(Patience(limit: .zero) { _ in }) { admin in
+                    let last: LastBackup? = try await ClusterHistory(admin: admin, target: target).notes().backup
+                    guard last?.target == target else { return }
+                    await BackupHerald(target: target, display: display)
+                        .tellOfDamage(node, foundBy: "verify", ["\(target) has lost all backups. Is it mounted?"])
+                }
+            } catch {
+                // Without a cluster, nothing says that this path ever had a backup.
             }
         }
 

@@ -8,6 +8,12 @@ import RoostOverview
 
 /// A cluster's changes, stamps and losses, over the admin port.
 struct ClusterHistory: FollowedCluster {
+    /// What the overview says of backups.
+    struct Notes: Decodable {
+        let backup: LastBackup?
+        let follower: FollowerNote?
+    }
+
     let admin: AdminClient
     /// The full name of the target.
     let target: String
@@ -39,12 +45,10 @@ struct ClusterHistory: FollowedCluster {
         return await find(next).isSamePlace.map { $0 ? .here : .elsewhere }
     }
 
+    func notes() async throws -> Notes { try await admin.get("/admin/v1/overview?names=no", as: Notes.self) }
+
     func lastHead() async throws -> (at: WallTime, after: WallTime, place: BackupPlace)? {
-        struct Part: Decodable {
-            let follower: FollowerNote?
-        }
-        let part: Part = try await admin.get("/admin/v1/overview?names=no", as: Part.self)
-        guard let note = part.follower, let head = note.head else { return nil }
+        guard let note = try await notes().follower, let head = note.head else { return nil }
         return (head.atMs, head.afterMs, note.target == target ? .here : .elsewhere)
     }
 
