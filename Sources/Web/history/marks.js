@@ -289,7 +289,8 @@ export class Marks {
             receipts: n <= (read ?? 0) ? ticks.read : n <= (delivered ?? 0) ? ticks.delivered : ticks.sent,
             dropped: entry.wasDelivered ? [] : [...receipts].flatMap(([reader, { dropped }]) =>
                 ((isInGroup || reader === name) && dropped.some(isDropped) ? reader : [])).concat(destroyed),
-            reports, isInGroup, isDestroyed: destroyed.length > 0, isAccountDeleted: atMs <= (chat.deletedUpToMs ?? 0),
+            isDestroyed: destroyed.length > 0 || !!receipts.get(name)?.dropped.some(isDropped),
+            reports, isInGroup, isAccountDeleted: atMs <= (chat.deletedUpToMs ?? 0),
             // What was lost for another reason has not expired since.
             hasExpired: loss ? loss.reason === "expired"
                 : !!lifetimeS && (type === "gone" || Date.now() + slackMs >= (endsAtMs ?? 0)),

@@ -93,7 +93,8 @@ extension History {
             let destroyed = try rows(
                 "SELECT reader FROM dropped WHERE sentOn > ? AND sentOn < ? AND ? BETWEEN first AND last",
                 ["\(group.asDevice):", "\(group.asDevice);", row["originNumber"] as Int64?])
-            fate.isDestroyed = !destroyed.isEmpty
+            // The group itself is the reader of one that was destroyed in the group's mailbox.
+            fate.isDestroyed = !destroyed.isEmpty || fate.dropped.contains(conversation)
             fate.dropped.formUnion(destroyed.map { $0[0] as String })
         }
         fate.isAccountDeleted = try DeletedReaders(self).isDeleted(conversation, at: row["time"])
