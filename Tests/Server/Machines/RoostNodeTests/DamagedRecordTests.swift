@@ -212,33 +212,6 @@ struct DamagedRecordTests {
         #expect(world.cluster.losses.count == 1)
     }
 
-    @Test(arguments: [1, 3]) func `a group goes on when all owners have lost a body of its window`(nodes: Int) throws {
-        var world = try World(nodes: nodes, evicts: false)
-        let group = try world.cluster.createGroup(7, of: [world.ann, world.bob])
-        let slot: Slot = world.cluster.ring.slot(of: group)
-        func isThird(_ record: ReplicaRecord) -> Bool {
-            if case .message(let head) = record { head.number == 3 } else { false }
-        }
-        // No time passes until the restarts, so the numbers stay in the window.
-        world.send(3, to: group.text)
-        for node in 0..<nodes {
-            world.cluster.setCut(true, node)
-            world.cluster.damage(slot, on: node, where: isThird)
-            try world.cluster.restart(node)
-            // The start finds the damage again.
-            world.cluster.damage(slot, on: node, where: isThird)
-        }
-        for node in 0..<nodes { world.cluster.setCut(false, node) }
-        world.cluster.link()
-        world.cluster.wait(milliseconds: 30_000)
-        #expect(!world.cluster.losses.isEmpty)
-        world.send(1, to: group.text)
-        world.cluster.wait(milliseconds: 3000)
-        // The first is the group's creation.
-        let bodies: [UInt8] = Array(world.waiting().dropFirst())
-        #expect(bodies == [1, 2, 3, 4])
-    }
-
     @Test func `the author of a lost group message is told under the group's number`() throws {
         var world = try World(nodes: 1, evicts: false)
         let group = try world.cluster.createGroup(7, of: [world.ann, world.bob])

@@ -179,8 +179,6 @@ extension AccountEntry {
         makeRoom(for: key, from: head.group, limits: limits, freed: &freed)
         let decision = mailbox.decide(key, groupMessageOf: head.author, number: head.number, limits: limits)
         guard decision == .append || decision == .mailboxFull && header.kind == .groupEvent else { return decision }
-        // Damage has destroyed it in a backlog. It is left out, so that the group does not count the member for it.
-        guard header.kind != .expired else { return .shareFull }
         add(head, since: since, bodyBytes: bodyBytes)
         noteUnread(header, key, number: head.number, from: head.group)
         return .append

@@ -12,7 +12,7 @@ package enum GatewayCall: Sendable {
     /// A question of the shell, which gets the answer with this token.
     case mailbox(MailboxQuestion, token: UInt64)
     /// A request for the promise to refuse the numbers of a gap.
-    case gap(Gap)
+    case gap(Gap, sender: Address)
 
     /// The session that asks.
     package struct Asker: Sendable {
@@ -54,7 +54,7 @@ package enum GatewayCall: Sendable {
         case .question(let purpose, let asker): purpose.question(of: asker, token: 0).mailbox
         case .fetch(_, _, _, let asker): asker.user
         case .mailbox(let question, _): question.request(token: 0).mailbox
-        case .gap(let gap): gap.user
+        case .gap(let gap, _): gap.user
         }
     }
 
@@ -74,7 +74,7 @@ package enum GatewayCall: Sendable {
             return .fetch(fetch)
         case .mailbox(let question, _):
             return question.request(token: token).kind
-        case .gap(let gap):
+        case .gap(let gap, _):
             return .closeGap(.init(token: token, gap: gap, isFinal: false))
         }
     }

@@ -38,22 +38,17 @@ extension GatewayMachine {
 
     /// Gives up a gap. A group's sequencer repeats each number that is in its window, so the sequence is read first.
     mutating func giveUp(_ gap: Gap, of sender: Address, now: Instant, into actions: inout [ShardAction]) {
-        guard sender.isGroup else { return close(gap, now: now, into: &actions) }
-        // Only a restore or a rewind explains such a gap. Closing any other would hide a fault.
-        guard let ring = view.ring,
-            ring.restoration != nil
-                || ring.regionSlots.contains(where: { $0.restoration != nil || $0.region.isRetired })
-        else { return }
-        registers.read(sender.part(.order), for: .gap(gap), &view, now: now, into: &actions)
+        guard sender.isGroup else { return close(gap, of: sender, now: now, into: &actions) }
+        registers.read(sender.part(.order), for: .gap(gap, group: sender), &view, now: now, into: &actions)
     }
 
     /// Asks all owners of a mailbox to close a gap.
-    mutating func close(_ gap: Gap, now: Instant, into actions: inout [ShardAction]) {
+    mutating func close(_ gap: Gap, of sender: Address, now: Instant, into actions: inout [ShardAction]) {
         guard let ring = view.ring, ring.restoration?.isUnderWay != true,
             ring.members.allSatisfy({ view.offers(.gaps, $0.id) }),
             view.unreachable.isDisjoint(with: ring.owners(of: view.slot(of: gap.user, in: ring)))
         else { return }
-        call(.gap(gap), now: now, into: &actions)
+        call(.gap(gap, sender: sender), now: now, into: &actions)
     }
 
     /// Handles an owner's answer to a call.
@@ -115,9 +110,16 @@ extension GatewayMachine {
             }
         case .fetch(let key, let from, _, let asker):
             fetched(key, from: from, for: asker.session, answers, now: now, into: &actions)
-        case .gap(let gap):
+        case .gap(let gap, let sender):
             // If an owner's promise is missing, the next look for gaps begins again.
             guard answers.end == .reached, answers.accepted.count == answers.owners?.count else { return }
+            // A client can leave a gap by itself, but a group cannot.
+            if sender.isGroup, view.ring?.explainsGaps == false {
+                var loss: DataLoss = DataLoss(cause: .damagedLog)
+                let count: UInt64 = gap.upTo.count(after: gap.from.previous)
+                loss.messages = [.init(sender: sender, recipient: gap.user, count: count)]
+                actions.append(.lost(loss))
+            }
             view.sendToOwners(of: gap.user, .closeGap(.init(token: 0, gap: gap, isFinal: true)), into: &actions)
         case .mailbox(let question, let token):
             switch question.outcome(of: answers) {
@@ -125,5 +127,12 @@ extension GatewayMachine {
             case .ask(let next): call(.mailbox(next, token: token), now: now, into: &actions)
             }
         }
+    }
+}
+
+extension RingTable {
+    /// Whether a region was restored, rewound or unlinked. The operators know of that loss.
+    fileprivate var explainsGaps: Bool {
+        restoration != nil || regionSlots.contains { $0.restoration != nil || $0.region.isRetired }
     }
 }

@@ -54,9 +54,9 @@ extension GatewayMachine {
                 } else {
                     actions.append(action)
                 }
-            case .answer(.gap(let gap), let answer):
+            case .answer(.gap(let gap, let group), let answer):
                 guard let order = answer.decided.flatMap({ GroupOrder(stored: $0) }) else { continue }
-                if order.window.allSatisfy({ $0.number > gap.upTo }) { close(gap, now: now, into: &actions) }
+                if order.window.allSatisfy({ $0.number > gap.upTo }) { close(gap, of: group, now: now, into: &actions) }
             case .answer(let caller, _):
                 preconditionFailure("the registers have not answered \(caller) themselves")
             case .homeChanged(let whole):

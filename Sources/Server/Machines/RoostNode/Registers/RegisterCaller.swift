@@ -20,7 +20,7 @@ package enum RegisterCaller: Equatable, Sendable {
     /// The shell, whose change of this group's list must wait for the group's rewind.
     indirect case edit(UInt64, of: Address, StoredChange)
     /// A gap in a group's stream, which may be closed if the sequence is done with its numbers.
-    indirect case gap(Gap)
+    indirect case gap(Gap, group: Address)
     /// A deletion check that found different versions of this user's account.
     case deletionCheck(Address)
     /// One region's part of the search for a home. It reads the address's register, or the mark behind a refusal.

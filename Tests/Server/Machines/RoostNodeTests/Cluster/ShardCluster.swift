@@ -314,7 +314,7 @@ struct ShardCluster {
         try restart(node)
     }
 
-    private mutating func removeRecords(on node: Int, where isGone: (LogRecord, LogLocation) -> Bool) {
+    mutating func removeRecords(on node: Int, where isGone: (LogRecord, LogLocation) -> Bool) {
         let gone: [LogLocation] = logs[node, default: []].filter { isGone($0, $1) }.map(\.location)
         logs[node]?.removeAll { gone.contains($0.location) }
         for location in gone { bodies[Int(location.index)] = nil }

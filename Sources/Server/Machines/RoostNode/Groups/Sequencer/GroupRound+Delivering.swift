@@ -63,6 +63,14 @@ extension GroupRound {
         return number <= waiting[key]?.watermark ?? 0
     }
 
+    /// Whether the round delivers a number. Nothing stands in for a destroyed body, because some owners of a member may
+    /// have the real one. If none has, they close the gap.
+    func isDue(_ assignment: GroupOrder.Assignment) -> Bool { !isFinished(assignment) && !isDestroyed(assignment.item) }
+
+    private func isDestroyed(_ item: GroupOrder.Item) -> Bool {
+        delivery.lacking[item]?.isSuperset(of: ring.owners(of: slot)) == true
+    }
+
     // MARK: Bodies
 
     /// Selects the first numbers that are not delivered.
@@ -92,7 +100,7 @@ extension GroupRound {
     private var missingBodies: [(key: StreamKey, number: StreamNumber)] {
         delivery.chunk.compactMap { assignment in
             guard case .message(let key, let number) = assignment.item, delivery.bodies[assignment.item] == nil,
-                !isFinished(assignment)
+                isDue(assignment)
             else { return nil }
             return (key, number)
         }
@@ -111,45 +119,36 @@ extension GroupRound {
         actions.append(.send(source, .request(.init(slot: slot, version: ring.version(of: slot), kind: .fetch(fetch)))))
     }
 
-    mutating func fetched(_ answer: GatewayReply.Fetched, now: Instant, into actions: inout [Action]) {
+    mutating func fetched(_ answer: GatewayReply.Fetched, by peer: NodeID, now: Instant, into actions: inout [Action]) {
         var isNews = false
         for message in answer.messages where answer.sender != nil {
             let item = GroupOrder.Item.message(answer.key, message.number)
             guard delivery.chunk.contains(where: { $0.item == item }) else { continue }
             if delivery.bodies.updateValue(message, forKey: item) == nil { isNews = true }
-            delivery.authors[answer.key] = answer.sender
         }
-        // Otherwise this owner lacks them, and another one is asked. Requests go out one at a time.
-        if isNews { fetchNext(now: now, into: &actions) } else { retryAt = now + GatewayMachine.staleRetryInterval }
+        if let author = answer.sender { delivery.authors[answer.key] = author }
+        if isNews || passesMissing(in: answer, of: peer) { return fetchNext(now: now, into: &actions) }
+        // This owner lacks them, and another one is asked. Requests go out one at a time.
+        retryAt = now + GatewayMachine.staleRetryInterval
     }
 
     /// Handles an answer without the next body. Returns whether the round can do without it.
-    mutating func passesMissing(in answer: GatewayReply.Fetched, of owner: NodeID) -> Bool {
-        guard let (key, number) = missingBodies.first, answer.messages.first?.number != number, !answer.isDamaged
-        else { return false }
+    private mutating func passesMissing(in answer: GatewayReply.Fetched, of owner: NodeID) -> Bool {
+        guard let (key, number) = missingBodies.first, !answer.isDamaged else { return false }
         if answer.watermark >= number {
             // Another sequencer has delivered it.
             if isCatchingUp { waiting[key, default: .init(author: group.part(.backlog))].watermark = answer.watermark }
             return isCatchingUp
         }
-        let item: GroupOrder.Item = .message(key, number)
-        if let author = answer.sender { delivery.authors[key] = author }
-        delivery.lacking[item, default: []].insert(owner)
-        guard delivery.lacking[item]?.isSuperset(of: ring.owners(of: slot)) == true,
-            isCatchingUp || delivery.authors[key] != nil
-        else { return false }
-        // Damage has destroyed it. All later messages would wait for its number.
-        delivery.bodies[item] = .init(
-            number: number, sentAt: answer.messages.first?.sentAt ?? 0, body: MessageContent.expired.bytes)
-        return true
+        delivery.lacking[.message(key, number), default: []].insert(owner)
+        return isDestroyed(.message(key, number))
     }
 
     // MARK: Fan-out
 
     private mutating func fanOut(now: Instant, into actions: inout [Action]) {
         enter(.fanningOut)
-        // Messages finished by an earlier sequencer need no delivery, and their bodies may be gone.
-        delivery.unsent = delivery.chunk.filter { !isFinished($0) }[...]
+        delivery.unsent = delivery.chunk.filter(isDue)[...]
         sendPortion(now: now, into: &actions)
     }
 
@@ -239,7 +238,8 @@ extension GroupRound {
         for assignment in delivery.chunk {
             guard case .message(let key, let number) = assignment.item else { continue }
             guard let author = waiting[key]?.author ?? delivery.authors[key] else {
-                preconditionFailure("a message of \(key) has no author")
+                precondition(isDestroyed(assignment.item), "a message of \(key) has no author")
+                continue
             }
             progress.positions[key] = .init(key: key, author: author, upTo: number)
         }

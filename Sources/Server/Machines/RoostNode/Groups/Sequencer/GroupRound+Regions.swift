@@ -91,7 +91,7 @@ extension GroupRound {
         if progress.holdsWindow { return chunkStored(now: now, into: &actions) }
         let absent: Set<Address> = backlog.behind.union(progress.passedOver)
         var missed: [(message: FanOut.Message, members: [Group.Member])] = []
-        for assignment in delivery.chunk where !isFinished(assignment) {
+        for assignment in delivery.chunk where isDue(assignment) {
             guard let message = message(for: assignment, snapshot.list) else { return end(.failed, into: &actions) }
             let audience: [Group.Member] = GroupRound.audience(of: assignment, in: snapshot.list)
             let members: [Group.Member] = audience.filter { absent.contains($0.address) }

@@ -219,8 +219,7 @@ struct GroupRound: Sendable {
             enter(.republishingList)
             actions.append(.propose(.keep, at: group))
         case (.fetching, .fetched(let answer)):
-            if passesMissing(in: answer, of: peer) { return fetchNext(now: now, into: &actions) }
-            fetched(answer, now: now, into: &actions)
+            fetched(answer, by: peer, now: now, into: &actions)
         case (.storingBacklog, .replicated), (.storingBacklog, .replicatedNewStream):
             if count(peer) { batchStored(now: now, into: &actions) }
         case (.fanningOut, .fanOutStored(let slots)):
