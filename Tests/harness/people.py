@@ -61,15 +61,19 @@ class PlainClient:
     """A new user whose message bodies are not encrypted."""
 
     def __init__(self, name, node):
-        self.socket = socket.create_connection(("127.0.0.1", urllib.parse.urlsplit(node.url).port), PATIENCE)
+        self.node, self.token = node, nodes.register(node, name)
+        self.connect()
+        self.read_until(b"drained")
+
+    def connect(self):
+        self.socket = socket.create_connection(("127.0.0.1", urllib.parse.urlsplit(self.node.url).port), PATIENCE)
         self.socket.sendall(
             "GET /v1/connect HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
             "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAECAwQFBgcICQoLDA0ODw==\r\n"
             "Sec-WebSocket-Protocol: roost.v1.json\r\n"
-            f"Authorization: Bearer {nodes.register(node, name)}\r\n\r\n".encode())
+            f"Authorization: Bearer {self.token}\r\n\r\n".encode())
         self.read_until(b"\r\n\r\n")
         self.write({"hello": {}})
-        self.read_until(b"drained")
 
     def write(self, frame):
         # Spaces make every frame long enough for a length of two bytes.

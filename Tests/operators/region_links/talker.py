@@ -45,7 +45,17 @@ class Talker(PlainClient):
         while error := self.next("sent", "error").get("error"):
             assert error["code"] == "UNAVAILABLE" and time.monotonic() < deadline, error
             time.sleep(0.1)
+            if "n" not in error:
+                self.connect_again(error)
             self.post(to, number, size, retry=True)
+
+    def connect_again(self, error: dict[str, Any]) -> None:
+        """A node without a majority sends its clients away. Nothing was acknowledged, so all messages come again."""
+        print(f"{self.name} was disconnected: {error}")
+        self.close()
+        self.node.wait_until_ready()
+        self.connect()
+        self.reader, self.unread = self.socket.makefile("rb"), []
 
     def numbers(self, count: int) -> list[int]:
         return [int(self.next("message")["message"]["n"]) for _ in range(count)]
