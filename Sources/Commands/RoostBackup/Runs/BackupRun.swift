@@ -116,8 +116,8 @@ public struct BackupRun: Sendable {
             pruned.map({ $0.staying[last.number] != nil }) ?? true
         {
             observer.warn(
-                "Backup \(last.number) is the last one with files, and is damaged. Make one with media, or delete it "
-                    + "with roost backup prune --number \(last.number).")
+                "Backup \(last.number) is the last one with files, and is damaged. Make one with media. If you need no "
+                    + "files, delete it with roost backup prune --number \(last.number).")
         }
         await mend(catalog.halved.filter { pruned?.staying[$0] != nil }, in: archive)
         return Outcome(

@@ -2,6 +2,7 @@ import RoostCore
 import RoostFrames
 import RoostMessages
 import RoostNode
+import RoostRegisters
 import RoostRing
 import RoostServerCore
 import Testing
@@ -12,7 +13,7 @@ struct DamagedWindowTests {
     private typealias World = IdleAccountTests.World
 
     /// The first `holders` nodes have the members' copies. Without a `lost` number, Ann's stream leaves no trace.
-    private func play(nodes: Int, holders: Int, lost: StreamNumber?) throws -> (World, [UInt8]) {
+    private func play(nodes: Int, holders: Int, lost: StreamNumber?, isOwed: Bool = false) throws -> (World, [UInt8]) {
         var world = try World(nodes: nodes, evicts: false)
         let carol = try world.cluster.createUser("carol", devices: [5])
         let group = try world.cluster.createGroup(7, of: [world.ann, world.bob, carol])
@@ -39,6 +40,10 @@ struct DamagedWindowTests {
         world.cluster.link()
         world.cluster.send(1, to: group.text, from: world.cluster.connect(carol, 5))
         world.cluster.wait(milliseconds: 30_000)
+        var backlog = GroupBacklog()
+        if isOwed, backlog.add([.init(to: Address(world.bob), since: 1, first: 1, numbers: 3...5)]) {
+            world.cluster.change(group.part(.backlog), .replace([], with: backlog.encode()), node: 0)
+        }
         let bob = world.cluster.connect(world.bob, 3)
         world.cluster.wait(milliseconds: 5000)
         // The first is the group's creation.
@@ -54,6 +59,12 @@ struct DamagedWindowTests {
     func `a member keeps what one of its owners has`(size: (nodes: Int, holders: Int), lost: StreamNumber?) throws {
         let (world, bodies) = try play(nodes: size.nodes, holders: size.holders, lost: lost)
         #expect(bodies == [1, 2, 3, 1])
+        #expect(lossOfBob(in: world) == nil)
+    }
+
+    @Test func `a gap stays open while the backlog owes its number`() throws {
+        let (world, bodies) = try play(nodes: 3, holders: 0, lost: 2, isOwed: true)
+        #expect(bodies == [1])
         #expect(lossOfBob(in: world) == nil)
     }
 

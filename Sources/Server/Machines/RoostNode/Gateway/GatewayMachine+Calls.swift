@@ -36,9 +36,11 @@ extension GatewayMachine {
         }
     }
 
-    /// Gives up a gap. A group's sequencer repeats each number that is in its window, so the sequence is read first.
+    /// Gives up a gap. A group's sequencer repeats each number in its window or backlog, so these are read first.
     mutating func giveUp(_ gap: Gap, of sender: Address, now: Instant, into actions: inout [ShardAction]) {
         guard sender.isGroup else { return close(gap, of: sender, now: now, into: &actions) }
+        // A replay can bring back a message of a forgotten membership, without the marks that have passed it.
+        guard gap.from > 1 || view.ring?.explainsGaps == true else { return }
         registers.read(sender.part(.order), for: .gap(gap, group: sender), &view, now: now, into: &actions)
     }
 

@@ -56,7 +56,14 @@ extension GatewayMachine {
                 }
             case .answer(.gap(let gap, let group), let answer):
                 guard let order = answer.decided.flatMap({ GroupOrder(stored: $0) }) else { continue }
-                if order.window.allSatisfy({ $0.number > gap.upTo }) { close(gap, of: group, now: now, into: &actions) }
+                guard order.window.allSatisfy({ $0.number > gap.upTo }) else { continue }
+                registers.read(group.part(.backlog), for: .debts(gap, group: group), &view, now: now, into: &actions)
+            case .answer(.debts(let gap, let group), let answer):
+                guard let debts = answer.decided.flatMap({ GroupBacklog(stored: $0) })?.debts,
+                    case let numbers = gap.from...gap.upTo,
+                    !debts.contains(where: { $0.member.address == gap.user && $0.numbers.overlaps(numbers) })
+                else { continue }
+                close(gap, of: group, now: now, into: &actions)
             case .answer(let caller, _):
                 preconditionFailure("the registers have not answered \(caller) themselves")
             case .homeChanged(let whole):

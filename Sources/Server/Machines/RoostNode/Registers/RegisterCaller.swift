@@ -21,6 +21,8 @@ package enum RegisterCaller: Equatable, Sendable {
     indirect case edit(UInt64, of: Address, StoredChange)
     /// A gap in a group's stream, which may be closed if the sequence is done with its numbers.
     indirect case gap(Gap, group: Address)
+    /// The same gap after that read. A number gets its debt in the backlog before it leaves the sequence.
+    indirect case debts(Gap, group: Address)
     /// A deletion check that found different versions of this user's account.
     case deletionCheck(Address)
     /// One region's part of the search for a home. It reads the address's register, or the mark behind a refusal.

@@ -357,7 +357,7 @@ package struct RegisterOperations: Sendable {
         _ actions: inout [ShardAction]
     ) {
         switch caller {
-        case .login, .session, .block, .identity, .gap: steps.append(.tell(.answer(caller, answer)))
+        case .login, .session, .block, .identity, .gap, .debts: steps.append(.tell(.answer(caller, answer)))
         case .request(let token): actions.append(.registerAnswer(token: token, answer))
         case .sequencer(let round): sequencerAnswers.append((round, answer))
         case .deletionCheck(let user): decidedAccounts.append(user)

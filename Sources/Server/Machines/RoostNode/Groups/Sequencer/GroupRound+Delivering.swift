@@ -134,13 +134,15 @@ extension GroupRound {
 
     /// Handles an answer without the next body. Returns whether the round can do without it.
     private mutating func passesMissing(in answer: GatewayReply.Fetched, of owner: NodeID) -> Bool {
-        guard let (key, number) = missingBodies.first, !answer.isDamaged else { return false }
+        guard case let missing = missingBodies, let (key, number) = missing.first, !answer.isDamaged else { return false }
         if answer.watermark >= number {
             // Another sequencer has delivered it.
             if isCatchingUp { waiting[key, default: .init(author: group.part(.backlog))].watermark = answer.watermark }
             return isCatchingUp
         }
-        delivery.lacking[.message(key, number), default: []].insert(owner)
+        for body in missing where body.key == key && body.number < answer.messages.first?.number ?? .highest {
+            delivery.lacking[.message(key, body.number), default: []].insert(owner)
+        }
         return isDestroyed(.message(key, number))
     }
 
@@ -175,8 +177,6 @@ extension GroupRound {
             let token = newToken()
             delivery.fanOuts.append(
                 GroupFanOut(token: token, messages: messages, audience: audience, order: snapshot.order, ring: ring))
-            // These numbers have left the window, so a reader's gateway would take a gap in them for a loss.
-            if isCatchingUp { break }
         }
         retryAt = now + GatewayMachine.retryInterval
         sendFanOuts(into: &actions)
