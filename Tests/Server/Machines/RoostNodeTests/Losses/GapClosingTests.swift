@@ -5,6 +5,7 @@ import RoostMessages
 import RoostNode
 import RoostRegisters
 import RoostRing
+import RoostServerCore
 import Testing
 
 /// The owners have the second message of a stream. The first one was never `sent`, and its sender stays away.
@@ -60,13 +61,22 @@ import Testing
         #expect(cluster.deliveries(reader).dropFirst().map(\.content.body) == [[2]])
     }
 
-    @Test mutating func `a member's gap stays open in a cluster that has lost nothing`() throws {
+    @Test mutating func `a member's gap that no restore explains is recorded as a loss`() throws {
         let group = try cluster.createGroup(7, of: [alice, bob])
         cluster.pass(.seconds(3))
         store(3, for: Address(bob), in: group)
         let reader = cluster.connect(bob, 2, at: 1)
         cluster.pass(.seconds(20))
-        #expect(cluster.deliveries(reader).map(\.number) == [1])
+        #expect(cluster.deliveries(reader).map { [$0.lostFrom, $0.number] } == [[0, 1], [2, 3]])
+        #expect(cluster.losses.map(\.messages) == [[.init(sender: group, recipient: Address(bob), count: 1)]])
+    }
+
+    @Test mutating func `a message of a forgotten membership is neither delivered nor a loss`() {
+        store(3, for: Address(bob), in: Address(group: 7))
+        let reader = cluster.connect(bob, 2, at: 1)
+        cluster.pass(.seconds(20))
+        #expect(cluster.messages(reader).isEmpty)
+        #expect(cluster.losses.isEmpty)
     }
 
     @Test mutating func `after a rewind, a member's gap is closed only when the sequence is done with it`() throws {
@@ -80,7 +90,7 @@ import Testing
         cluster.wait(milliseconds: 3000)
         cluster.pass(.seconds(3))
         guard case .value(let stored) = cluster.ask(.read(group.part(.order))) else { throw CancellationError() }
-        // No sequencer can deliver this number, because its body is nowhere.
+        // Nothing wakes a sequencer, so this number stays in the window.
         let generation = try GroupOrder(decoding: stored).generation
         _ = cluster.ask(.change(group.part(.order), .order(.assign([.message(key, 1)], generation: generation))))
         store(3, for: Address(bob), in: group)
