@@ -186,6 +186,25 @@ class Closing(Globe):
         with self.bob.session() as socket:
             wait_for("the message", lambda: frame(socket, "message")["body"] == "aGk=")
 
+    def test_no_link_drops_the_later_state_of_a_moved_group(self):
+        self.begin()
+        europe, asia = self.europe, self.asia
+        self.operate(europe, "user", "move", "bob", "--region", "europe")
+        self.operate(asia, "backup", asia.folder / "backups", "--pace", 100)
+        self.close()
+        self.bob.request("PATCH", self.path, {"name": "geese"})
+        self.operate(europe, "backup", europe.folder / "backups", "--pace", 100)
+        self.restore(europe)
+        self.restore(asia, "--alone")
+        refusal = self.link(asia, europe, "europe", "--own-name", "asia", code=1)
+        self.assertIn(f"{self.group} has moved to europe", refusal)
+        self.restore(asia)
+        self.restore(europe, "--alone")
+        self.link(europe, asia, "asia", "--own-name", "europe")
+        asia.wait_until_ready()
+        regions.wait_until_linked([europe, asia])
+        self.assertEqual(self.bob.request("GET", self.path)["name"], "geese")
+
     def test_a_group_does_not_begin_again_for_a_rewind_of_its_next_home(self):
         self.begin()
         point = CutLogs([self.europe])

@@ -88,6 +88,9 @@ struct LossesCommand: AsyncParsableCommand {
             if answer.losses.contains(where: \.lost.mayUndoChanges) {
                 print("Sign-up refuses the names that may be lost. To give one back to its holder: roost user add NAME")
             }
+            if answer.losses.contains(where: { $0.cause == Loss.lostRegion }) {
+                print("A name that had moved into an unlinked region needs that region's restore, or the acceptance.")
+            }
             if answer.losses.contains(where: { $0.lost.mayUndoChanges || $0.cause == Loss.uncheckedChanges }) {
                 print(
                     """

@@ -90,7 +90,7 @@ extension RegionsAnswer {
                   roost user release \(name)
                 """)
         }
-        if conflicts.contains(where: { $0.kind != "name" && !$0.dropped }) {
+        if conflicts.contains(where: { $0.kind != "name" && $0.newIsLater == nil && !$0.dropped }) {
             lines.append("\nPeople can remove an address or a number from their profile. Or add --drop-handles.")
         }
         return lines.joined(separator: "\n")

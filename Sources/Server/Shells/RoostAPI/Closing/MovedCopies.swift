@@ -4,10 +4,12 @@ import RoostRegisters
 
 /// One region's part in the search for the groups and handles of a backup that a closing has moved since.
 package struct MovedCopies: Sendable {
-    package struct Entry: Codable, Equatable, Sendable {
+    package struct Entry: Codable, Sendable {
         let address: String
         /// The register of a handle. Unlike a group, it can arise in two regions, so only an equal one is a copy.
         let holder: Data?
+        /// The version of a group's mark, without a move that has only begun.
+        let moves: UInt64?
     }
 
     private let here: any RegisterService
@@ -17,17 +19,22 @@ package struct MovedCopies: Sendable {
     /// The groups and handles that this region has at these addresses.
     package func entries(at wholes: [Address]) async throws -> [Entry] {
         try await wholes.filter { $0.kind != .user }.mapSideBySide { whole -> Entry? in
-            if whole.isGroup, let mark = try await here.homeMark(of: whole), mark.stage != .here {
-                return mark.stage == .leaving ? Entry(address: whole.text, holder: nil) : nil
+            let mark: HomeMark? = whole.isGroup ? try await here.homeMark(of: whole) : nil
+            if let mark, mark.stage != .here {
+                guard mark.stage == .leaving else { return nil }
+                return Entry(address: whole.text, holder: nil, moves: max(mark.version, 1) - 1)
             }
             let value: [UInt8] = try await here.perform(.read(whole)).value()
-            return value.isEmpty ? nil : Entry(address: whole.text, holder: whole.isGroup ? nil : Data(value))
+            guard !value.isEmpty else { return nil }
+            return Entry(address: whole.text, holder: whole.isGroup ? nil : Data(value), moves: mark?.version)
         }.compactMap { $0 }
     }
 
-    /// Those that this region has too.
+    /// This region's own entries for those that it has too.
     package func shared(_ theirs: [Entry]) async throws -> [Entry] {
-        try await entries(at: theirs.compactMap { Address($0.address) }).filter(theirs.contains)
+        try await entries(at: theirs.compactMap { Address($0.address) }).filter { own in
+            theirs.contains { $0.address == own.address && $0.holder == own.holder }
+        }
     }
 
     package func drop(_ entries: [Entry], for home: ClusterID) async throws {

@@ -9,7 +9,8 @@ extension Denial {
         .forbidden, .signUpClosed, "sign-up is closed for this name while the server is repaired: ask its operator")
     static let nameStranded = Denial(
         .conflict, .nameTaken,
-        "this name went with a region that was given up, and stays taken until an operator releases it")
+        "this name went with a region that was given up, and stays taken until an operator releases it"
+            + " or accepts its loss")
     /// Not a failure of the cluster: clients and load balancers would take the node for broken.
     static let serverFull = Denial(
         .forbidden, .serverFull, "this server has no memory for new accounts: tell its operator, and try again later")

@@ -40,6 +40,35 @@ struct MovedCopySearch: Sendable {
 
     /// `restored` must not list the other regions yet.
     func run(in restored: Region, among regions: [Region]) async throws {
+        try await compare(restored, with: regions) { region, _, copies in
+            try await calls.ask(restored, Self.drop, Drop(entries: copies, home: "\(region.id)"))
+        }
+    }
+
+    /// The groups of which `run` would drop the later state.
+    func laterGroups(in restored: Region, than regions: [Region]) async throws -> [RegionsAnswer.Conflict] {
+        var conflicts: [RegionsAnswer.Conflict] = []
+        try await compare(restored, with: regions) { region, own, copies in
+            for copy in copies {
+                func holder(_ home: Region) -> RegionsAnswer.Holder {
+                    .init(
+                        region: home.name, cluster: "\(home.id)", user: copy.address, state: "active", createdAtMs: nil)
+                }
+                guard own.first(where: { $0.address == copy.address })?.moves ?? 0 > copy.moves ?? 0 else { continue }
+                conflicts.append(
+                    .init(
+                        kind: "group", value: copy.address, existing: holder(region), new: holder(restored),
+                        dropped: false, newIsLater: true))
+            }
+        }
+        return conflicts
+    }
+
+    /// Shows `found` some entries of `restored`, and another region's copies of them.
+    private func compare(
+        _ restored: Region, with regions: [Region],
+        found: (Region, _ own: [MovedCopies.Entry], _ copies: [MovedCopies.Entry]) async throws -> Void
+    ) async throws {
         var next: Int? = 0
         while let cursor = next {
             let page: Page = try await calls.ask(restored, Self.list, cursor)
@@ -47,8 +76,7 @@ struct MovedCopySearch: Sendable {
                 let entries: [MovedCopies.Entry] = Array(page.entries[start...].prefix(Self.entriesMax))
                 for region in regions where region.id != restored.id {
                     let moved: [MovedCopies.Entry] = try await calls.ask(region, Self.shared, entries)
-                    if moved.isEmpty { continue }
-                    try await calls.ask(restored, Self.drop, Drop(entries: moved, home: "\(region.id)"))
+                    if !moved.isEmpty { try await found(region, entries, moved) }
                 }
             }
             next = page.next

@@ -46,7 +46,7 @@ public struct RegionsAnswer: Codable, Sendable {
 
     /// A name, an e-mail address or a mobile number that two regions have.
     public struct Conflict: Codable, Sendable {
-        /// `name`, `email` or `mobile`.
+        /// `name`, `email`, `mobile` or `group`.
         public let kind: String
         /// The name, address or number.
         public let value: String
@@ -56,7 +56,7 @@ public struct RegionsAnswer: Codable, Sendable {
         public let new: Holder
         /// Whether the link takes it from `new`. Otherwise it prevents the link.
         public var dropped: Bool
-        /// Whether `new` has made a move that `existing` lacks, and so is the later state of one account.
+        /// Whether `new` has made a move that `existing` lacks, and so is the later state of one account or group.
         public var newIsLater: Bool?
     }
 

@@ -239,13 +239,17 @@ struct RegionLinker: Sendable {
                 answer.regions[place].accounts = count
             }
         }
+        let rivals: [Region] = link.isRestored && request?.dropNames != true ? try await self.rivals(in: link) : []
         var conflicts: [RegionsAnswer.Conflict] = []
         for var conflict in comparison.conflicts where await !isMove(conflict, in: link) {
             if link.isRestored, !conflict.dropped, try await isOutdatedCopy(conflict, in: link) {
-                if try await hasMovedLater(conflict, in: link) { conflict.newIsLater = true }
+                if try await hasMovedLater(conflict, to: link.new, from: rivals) { conflict.newIsLater = true }
                 conflict.dropped = conflict.newIsLater == nil
             }
             conflicts.append(conflict)
+        }
+        if link.isApart, !rivals.isEmpty {
+            conflicts += try await MovedCopySearch(control: desk.control).laterGroups(in: link.new, than: rivals)
         }
         answer.conflicts = conflicts
         return answer
@@ -279,14 +283,23 @@ struct RegionLinker: Sendable {
         return try await desk.registers.releaseTime(at: Address(name).part(.released)) ?? 0 <= saved ?? 0
     }
 
-    /// The other region may come from a backup too, and from an earlier one.
-    private func hasMovedLater(_ conflict: RegionsAnswer.Conflict, in link: Link) async throws -> Bool {
-        guard let other = link.list.first(where: { "\($0.id)" == conflict.existing.cluster }), other.origin != other.id,
-            try await calls.isUpgraded(other), try await calls.isUpgraded(link.new)
-        else { return false }
+    /// The other regions that come from a backup too, perhaps from an earlier one. Release 0.7 cannot count moves.
+    private func rivals(in link: Link) async throws -> [Region] {
+        guard try await calls.isUpgraded(link.new) else { return [] }
+        var rivals: [Region] = []
+        for other in link.list.active where other.id != link.new.id && other.origin != other.id {
+            if try await calls.isUpgraded(other) { rivals.append(other) }
+        }
+        return rivals
+    }
+
+    private func hasMovedLater(
+        _ conflict: RegionsAnswer.Conflict, to new: Region, from rivals: [Region]
+    ) async throws -> Bool {
+        guard let other = rivals.first(where: { "\($0.id)" == conflict.existing.cluster }) else { return false }
         let theirs: UInt64 = try await calls.ask(other, RegionDesk.moves, conflict.value)
         // The link of a third region can have raised the earlier copy's mark to the same version.
-        return try await calls.ask(link.new, RegionDesk.moves, conflict.value) >= max(theirs, 1)
+        return try await calls.ask(new, RegionDesk.moves, conflict.value) >= max(theirs, 1)
     }
 
     private func hasMoved(_ holder: RegionsAnswer.Holder) async -> Bool {
