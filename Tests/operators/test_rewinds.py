@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 from harness.nodes import register
-from harness.operating import admin_request
+from harness.operating import admin_request, run
 from harness.waiting import PATIENCE, wait_for
 from operators.damage import segments
 from operators.damage.servers import eventually
@@ -110,3 +110,33 @@ def test_a_chat_that_starts_after_the_loss_tells_of_it_once(start_cluster, perso
         finally:
             later.kill()
     assert output.read_text().count(NOTICE) == 1, output.read_text()
+
+
+def test_a_warning_that_another_command_has_received_is_printed_once(start_cluster, person, roost, tmp_path):
+    def as_bob(*words):
+        return run("env", f"XDG_STATE_HOME={tmp_path / 'bob'}", roost, *words)
+
+    def events_up_to(text):
+        alice.enter(text)
+        lines = [json.loads(line) for line in as_bob("listen", "--json", "--count", 1).splitlines()]
+        assert lines[-1]["text"] == text
+        return [line["event"] for line in lines]
+
+    nodes = start_cluster(1, slots=8).nodes
+    alice, bob, _ = chats = [person(name, nodes[0]) for name in ("alice", "bob", "carol")]
+    for chat in chats:
+        chat.enter("/groups")
+        chat.prints("no group")
+    alice.enter("/group club bob carol", "welcome")
+    bob.prints("welcome")
+    bob.enter("/to club", "seen")
+    alice.prints("seen")
+    bob.enter("/quit")
+    bob.process.wait()
+    point = CutLogs(nodes)
+    register(nodes[0], "dave")
+    point.strike()
+    alice.prints(NOTICE)
+    as_bob("send", "alice", "hello")
+    assert events_up_to("first") == ["groupRestored", "message"]
+    assert events_up_to("second") == ["message"]

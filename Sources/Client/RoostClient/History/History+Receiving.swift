@@ -91,6 +91,7 @@ extension History {
             [conversation, author, try nodeTime, note?.rawValue])
         let id = db.lastInsertedRowID
         try fill(id, with: body, nil, isUnread: false)
+        try UnshownWarnings.add(id, to: self)
         try report(id, as: RoostClient.Event.message)
     }
 

@@ -101,7 +101,8 @@ extension ChatSession {
 
     private func showUnread(with recent: [RoostClient.Message]) async throws {
         loaded = []
-        let messages = try await client.unreadMessages(limit: .max) + recent.filter { !$0.isUnread }
+        let unshown: [RoostClient.Message] = try await UnshownWarnings.withUnread(of: client, limit: .max)
+        let messages = unshown + recent.filter { old in !unshown.contains { $0.id == old.id } }
         for message in messages.sorted(by: { $0.id < $1.id }) {
             if message.body != .waiting { loaded.insert(message.id) }
             try await show(message)
@@ -111,6 +112,7 @@ extension ChatSession {
     private func show(_ message: RoostClient.Message) async throws {
         if message.isUnread, peer == nil, !hasChosen { try await talk(to: message.conversation) }
         view.add(.message(try await ShownMessage(message, of: client)))
+        try await UnshownWarnings.remove(message, of: client)
         if case .groupChanged(let change) = message.body, let user = await client.user, change.ousts(user) {
             let title: String = try await client.conversation(message.conversation).title
             note("\(title): if an earlier message of yours has one tick, it may not reach everybody")

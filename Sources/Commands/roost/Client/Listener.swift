@@ -60,7 +60,8 @@ struct Listener {
     private mutating func printUnread(upTo last: RoostClient.Message.ID?) async throws {
         printed = []
         guard let last else { return }
-        while messagesLeft > 0, case let unread = try await client.unreadMessages().filter({ $0.id <= last }),
+        while messagesLeft > 0,
+            case let unread = try await UnshownWarnings.withUnread(of: client).filter({ $0.id <= last }),
             !unread.isEmpty
         {
             for message in unread {
@@ -79,6 +80,7 @@ struct Listener {
             try await write("message", message)
             messagesLeft -= 1
         }
+        try await UnshownWarnings.remove(message, of: client)
         if case .file = message.body { try inbox?.want(message.id) }
         try await saveFiles()
         try await client.markRead(message.conversation, upTo: message.id)
