@@ -137,8 +137,10 @@ class Restore(Step):
         if result.returncode:
             assert "--drop-names" in said, f"the link names no conflict:\n{said}"
             link(world, self.region, "--drop-names")
+            world.dropped_on_request.update(namesakes)
         else:
-            dropped = [account.name for account in namesakes if account.state == "lost" and account.open("password")]
+            unasked = [account for account in namesakes if account not in world.dropped_on_request]
+            dropped = [account.name for account in unasked if account.state == "lost" and account.open("password")]
             world.expect(not dropped, "a link drops nobody for a namesake unasked", f"{dropped}:\n{said}")
 
     def note(self, model):
