@@ -136,7 +136,7 @@ def test_a_warning_that_another_command_has_received_is_printed_once(start_clust
     point = CutLogs(nodes)
     register(nodes[0], "dave")
     point.strike()
-    alice.prints(NOTICE)
+    alice.prints("may have brought removed people back")
     as_bob("send", "alice", "hello")
     assert events_up_to("first") == ["groupRestored", "message"]
     assert events_up_to("second") == ["message"]

@@ -7,7 +7,7 @@ from typing import Any
 
 from harness.nodes import Node
 from harness.people import PlainClient
-from harness.waiting import PATIENCE
+from harness.waiting import PATIENCE, wait_for
 
 
 class Talker(PlainClient):
@@ -46,16 +46,17 @@ class Talker(PlainClient):
             assert error["code"] == "UNAVAILABLE" and time.monotonic() < deadline, error
             time.sleep(0.1)
             if "n" not in error:
-                self.connect_again(error)
+                print(f"{self.name} was disconnected: {error}")
+                wait_for("a new session", self.connect_again)
             self.post(to, number, size, retry=True)
 
-    def connect_again(self, error: dict[str, Any]) -> None:
+    def connect_again(self) -> bool:
         """A node without a majority sends its clients away. Nothing was acknowledged, so all messages come again."""
-        print(f"{self.name} was disconnected: {error}")
         self.close()
         self.node.wait_until_ready()
         self.connect()
         self.reader, self.unread = self.socket.makefile("rb"), []
+        return "welcome" in self.next("welcome", "error")
 
     def numbers(self, count: int) -> list[int]:
         return [int(self.next("message")["message"]["n"]) for _ in range(count)]

@@ -28,7 +28,7 @@ package enum UnshownWarnings {
         try history.value([Message.ID].self, named: name) ?? []
     }
 
-    /// A new identity has a notice too.
+    /// A new identity is left out: its notice is stored.
     private static func isWarning(_ line: Message) -> Bool {
         if case .missing = line.body { true } else { line.note != nil && line.note != .newIdentity }
     }

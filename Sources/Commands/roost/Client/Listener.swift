@@ -65,15 +65,18 @@ struct Listener {
             !unread.isEmpty
         {
             for message in unread {
-                try await receive(message)
+                // An earlier gap is the event `missed`: it must not use up the count of a script that awaits an answer.
+                let note: RoostClient.Message.Note? = if case .missing = message.body { .expired } else { nil }
+                try await receive(message, as: note)
                 if message.body != .waiting { printed.insert(message.id) }
             }
         }
     }
 
-    private mutating func receive(_ message: RoostClient.Message) async throws {
+    private mutating func receive(_ message: RoostClient.Message, as note: RoostClient.Message.Note? = nil) async throws
+    {
         guard messagesLeft > 0 else { return }
-        if let note = message.note {
+        if let note = message.note ?? note {
             try await write(note, message)
         } else if message.body != .waiting {
             // A message that cannot be decrypted yet comes again.

@@ -49,7 +49,7 @@ struct RegionCommand: AsyncParsableCommand {
         var ownName: String?
         @Flag(help: "Remove e-mail addresses and mobile numbers that exist twice from the other cluster's accounts.")
         var dropHandles: Bool = false
-        @Flag(help: "Remove a restored region's accounts whose names another region has too.")
+        @Flag(help: "Remove a restored region's accounts and groups that another region has too, by name or id.")
         var dropNames: Bool = false
         @Flag(help: "Only show the plan.")
         var dryRun: Bool = false

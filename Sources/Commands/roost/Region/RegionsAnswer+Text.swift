@@ -48,7 +48,7 @@ extension RegionsAnswer {
         var lines: [String] = TextTable(["KIND", "EXISTS TWICE", "HOLDER", "OTHER HOLDER"], rows).lines
         if conflicts.count > rows.count { lines.append("… and \(conflicts.count - rows.count) more: --json lists all") }
         let namesake: Conflict? = conflicts.first { $0.kind == "name" && !$0.dropped && $0.newIsLater == nil }
-        if let moved = conflicts.first(where: { $0.newIsLater == true }) {
+        if let moved = conflicts.first(where: { $0.newIsLater == true && !$0.dropped }) {
             let (from, to): (String, String) = (moved.existing.region, moved.new.region)
             lines.append(
                 """

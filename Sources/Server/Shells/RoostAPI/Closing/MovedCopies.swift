@@ -5,11 +5,11 @@ import RoostRegisters
 /// One region's part in the search for the groups and handles of a backup that a closing has moved since.
 package struct MovedCopies: Sendable {
     package struct Entry: Codable, Sendable {
-        let address: String
+        package let address: String
         /// The register of a handle. Unlike a group, it can arise in two regions, so only an equal one is a copy.
         let holder: Data?
         /// The version of a group's mark, without a move that has only begun.
-        let moves: UInt64?
+        package let moves: UInt64?
     }
 
     private let here: any RegisterService

@@ -15,6 +15,7 @@ struct MovedCopySearch: Sendable {
         let home: String
     }
 
+    static let groupKind: String = "group"
     private static let list = Topic<Int, Page>("copies-list", .json, .json, timeout: .seconds(120))
     private static let shared = Topic<[MovedCopies.Entry], [MovedCopies.Entry]>(
         "copies-shared", .json, .json, timeout: .seconds(60))
@@ -46,7 +47,9 @@ struct MovedCopySearch: Sendable {
     }
 
     /// The groups of which `run` would drop the later state.
-    func laterGroups(in restored: Region, than regions: [Region]) async throws -> [RegionsAnswer.Conflict] {
+    func laterGroups(
+        in restored: Region, than regions: [Region], areDropped: Bool
+    ) async throws -> [RegionsAnswer.Conflict] {
         var conflicts: [RegionsAnswer.Conflict] = []
         try await compare(restored, with: regions) { region, own, copies in
             for copy in copies {
@@ -57,8 +60,8 @@ struct MovedCopySearch: Sendable {
                 guard own.first(where: { $0.address == copy.address })?.moves ?? 0 > copy.moves ?? 0 else { continue }
                 conflicts.append(
                     .init(
-                        kind: "group", value: copy.address, existing: holder(region), new: holder(restored),
-                        dropped: false, newIsLater: true))
+                        kind: Self.groupKind, value: copy.address, existing: holder(region), new: holder(restored),
+                        dropped: areDropped, newIsLater: true))
             }
         }
         return conflicts

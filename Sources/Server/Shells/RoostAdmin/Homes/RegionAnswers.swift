@@ -48,7 +48,7 @@ public struct RegionsAnswer: Codable, Sendable {
     public struct Conflict: Codable, Sendable {
         /// `name`, `email`, `mobile` or `group`.
         public let kind: String
-        /// The name, address or number.
+        /// The name, address or number, or the id of the group.
         public let value: String
         /// Who has it among the other regions.
         public let existing: Holder

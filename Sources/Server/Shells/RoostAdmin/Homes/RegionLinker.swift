@@ -239,7 +239,7 @@ struct RegionLinker: Sendable {
                 answer.regions[place].accounts = count
             }
         }
-        let rivals: [Region] = link.isRestored && request?.dropNames != true ? try await self.rivals(in: link) : []
+        let rivals: [Region] = link.isRestored ? try await self.rivals(in: link) : []
         var conflicts: [RegionsAnswer.Conflict] = []
         for var conflict in comparison.conflicts where await !isMove(conflict, in: link) {
             if link.isRestored, !conflict.dropped, try await isOutdatedCopy(conflict, in: link) {
@@ -249,7 +249,8 @@ struct RegionLinker: Sendable {
             conflicts.append(conflict)
         }
         if link.isApart, !rivals.isEmpty {
-            conflicts += try await MovedCopySearch(control: desk.control).laterGroups(in: link.new, than: rivals)
+            conflicts += try await MovedCopySearch(control: desk.control).laterGroups(
+                in: link.new, than: rivals, areDropped: request?.dropNames == true)
         }
         answer.conflicts = conflicts
         return answer
@@ -327,7 +328,9 @@ struct RegionLinker: Sendable {
         }
         // First, because a repeated link finds them by their accounts.
         try await holders?.remove(namesakes, from: link.new)
-        for conflict in conflicts { try await calls.ask(link.new, RegionDesk.drop, conflict) }
+        for conflict in conflicts where conflict.kind != MovedCopySearch.groupKind {
+            try await calls.ask(link.new, RegionDesk.drop, conflict)
+        }
         try await holders?.settle(link.new, among: link.list.active)
         var (keys, clusters): ([[UInt8]], [String]) = ([], [])
         for region in link.list.active {

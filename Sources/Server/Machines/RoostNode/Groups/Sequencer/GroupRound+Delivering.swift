@@ -134,7 +134,9 @@ extension GroupRound {
 
     /// Handles an answer without the next body. Returns whether the round can do without it.
     private mutating func passesMissing(in answer: GatewayReply.Fetched, of owner: NodeID) -> Bool {
-        guard case let missing = missingBodies, let (key, number) = missing.first, !answer.isDamaged else { return false }
+        guard case let missing = missingBodies, let (key, number) = missing.first, !answer.isDamaged else {
+            return false
+        }
         if answer.watermark >= number {
             // Another sequencer has delivered it.
             if isCatchingUp { waiting[key, default: .init(author: group.part(.backlog))].watermark = answer.watermark }
