@@ -72,6 +72,11 @@ def is_author_warned(world, reader, message):
     return is_warned and sees_gap and mark(world, message) == "✓"
 
 
+def is_blocked_again(_, reader, message):
+    """A restore has brought back a block, which drops the second turn. A blocked sender keeps one tick."""
+    return reader is message.chat and reader in message.at_risk and message.author.name in reader.blocked
+
+
 def has_waited_for(world, account, message):
     """A name that is given back has its seats, with the messages that the lost account never got."""
     was_shown = any(has_shown(world, lost, message) for lost in account.earlier)
@@ -125,7 +130,8 @@ def ticks(world):
             detail = f"{reader.name} lacks {message.text} {state}"
             if state == "✓✓" and isinstance(message.chat, Group) and reader in message.chat.members:
                 yield Finding("no tick of a group's message is false", detail)
-            if not any(told(world, reader, message) for told in (is_named_as_former_member, is_author_warned)):
+            excuses = is_named_as_former_member, is_author_warned, is_blocked_again
+            if not any(excuse(world, reader, message) for excuse in excuses):
                 yield Finding(TOLD_RULE, detail)
 
 
