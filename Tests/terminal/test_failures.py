@@ -4,6 +4,7 @@ import base64
 import contextlib
 import json
 import os
+import re
 import signal
 import sqlite3
 import subprocess
@@ -263,3 +264,29 @@ def test_a_send_says_that_the_name_has_changed_hands(acquainted, tmp_path):
     give_out_again(node, "bob")
     Device("bob", node, tmp_path / "later", bob.stack)
     assert "the name was given out again" in alice.roost("send", "bob", "welcome").stderr
+
+
+def test_the_author_hears_of_a_deletion_that_the_nodes_have_dropped(acquainted, person):
+    node, _, _ = acquainted()
+    alice, bob = (person(name, node, registers=False) for name in ("alice", "bob"))
+    alice.enter("/to bob", "a secret")
+    bob.prints("a secret")
+    bob.enter("/block alice")
+    bob.prints("is blocked")
+    alice.enter("/delete", "unheard")
+    wait_for("one tick", lambda: re.search("✓.*unheard|unheard.*✓", alice.output.read_text()))
+    bob.enter("/unblock alice")
+    bob.prints("no longer blocked")
+    alice.enter("again")
+    alice.prints("your edit or deletion of #")
+
+
+def test_nobody_waits_for_a_lost_file_of_a_deleted_account(acquainted, tmp_path):
+    node, alice, bob = acquainted()
+    alice.roost("send", "bob", "--file", nodes.random_file(tmp_path, 9))
+    operate(node, "delete", "alice", "--yes")
+    node.kill(signal.SIGTERM)
+    for path in node.folder.glob("data/media/??/*"):
+        path.unlink()
+    restart(node)
+    assert '"notSaved"' in bob.roost("listen", "--json", "--count", 1, "--save", tmp_path / "in", code=1).stdout

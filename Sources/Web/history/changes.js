@@ -4,6 +4,7 @@ import { Messages } from "./messages.js";
 import { OwnMessages } from "./own-messages.js";
 import { Store } from "./store.js";
 import { result } from "./transaction.js";
+import { followUnmarked } from "./unmarked.js";
 import { isBarred } from "./writers.js";
 
 /** @typedef {import("./entry.js").Entry} Entry */
@@ -52,6 +53,11 @@ export class Changes {
 
     /** @param {Update} update */
     async apply(update) {
+        for (const { chat, file } of await followUnmarked(this.#payloads, update)) {
+            const content = file ? { type: "file answer", id: file, gone: true }
+                : { type: "event", event: { event: "changeLost" } };
+            await this.#messages.addOnce({ chat, author: file ? chat : this.#user, atMs: Date.now(), content });
+        }
         switch (update.type) {
             case "message": return this.#messages.addOnce(update.message);
             case "arrived": return this.store.follow(update.place, update.lostFrom);

@@ -217,6 +217,35 @@ if (typeof document !== "undefined") {
         }
     }
 
+    test("a lost deletion is told once, and a refused request for a file ends the wait", async () => {
+        await Database.delete(account.user);
+        const device = new ScenarioDevice(await Database.open(account));
+        const { database } = device;
+        const save = (/** @type {any[]} */ ...updates) => database.save(new Map(), updates);
+        const write = (/** @type {string} */ chat, /** @type {number} */ id, /** @type {object} */ content) =>
+            save({ type: "message", message: { chat, author: account.user, atMs: startMs, id, content } });
+        try {
+            for (const [index, [word, loss]] of [["bob", "dropped"], ["group", "destroyed"]].entries()) {
+                const n = 2 + index;
+                await write(chatOf(word), n, { type: "deletion", about: new Uint8Array(16) });
+                await device.play(["sent", word, `m${n}`]);
+                await device.play([loss, word, "bob", "1", "1"]);
+                same((await device.lookUp(["lines", word]))?.[0], "");
+                for (const upTo of [n, n + 1]) await device.play([loss, word, "bob", `${n}`, `${upTo}`]);
+                same((await device.lookUp(["lines", word]))?.[0], "(changeLost)");
+            }
+            const id = new Uint8Array(32);
+            const file = { type: "file", id, key: id, size: 1n, name: "egg", mediaType: "text/plain" };
+            await save(...device.arrival("carol", "carol", "m7", file));
+            await database.change((all) => all.askForFile(id));
+            await write("carol", 8, { type: "file request", id });
+            await save({ type: "refused", id: 8, code: "UNKNOWN_USER" });
+            same((await database.entries("carol")).map(({ fileState }) => fileState), ["gone"]);
+        } finally {
+            database.close();
+        }
+    });
+
     test("a deleted account that release 0.7 has named is checked once", async () => {
         await Database.delete(account.user);
         const device = new ScenarioDevice(await Database.open(account));

@@ -1,4 +1,5 @@
 import Foundation
+import RoostConnection
 import RoostCore
 import RoostDevice
 import RoostEncryption
@@ -7,6 +8,9 @@ extension RoostClient {
     func apply(_ change: HistoryChange, in step: Step) throws {
         let history = step.history
         guard let user = machine?.encryption.user else { return }
+        for lost in try UnmarkedSends(history).follow(change) {
+            try exchangeFiles(in: step) { $0.answered(lost.file, by: lost.author, isThere: false) }
+        }
         switch change {
         case .encrypted(let draft, let hash, let key, let number): try history.encrypted(draft, hash: hash, key, number)
         case .sent(let draft, let hash, let time): try history.sent(draft, hash: hash, at: time)

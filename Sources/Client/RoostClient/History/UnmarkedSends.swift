@@ -1,0 +1,105 @@
+import GRDB
+import RoostCore
+import RoostDevice
+import RoostEncryption
+import RoostFiles
+
+/// Follows this device's latest edits, deletions and requests for files. They have no line that could show their loss.
+struct UnmarkedSends {
+    /// A request for a file that will get no answer.
+    struct LostRequest {
+        let file: FileID
+        let author: String
+    }
+
+    private struct Send: Codable {
+        let draft: UInt64
+        let conversation: String
+        /// The message that it changes.
+        let target: RoostClient.Message.ID?
+        /// The id of the file that it asks for.
+        let request: [UInt8]?
+        var sentOn: String?
+        var number: Int64?
+        var numberInGroup: Int64?
+
+        init?(_ entry: OutboxEntry) {
+            guard let draft = entry.draft else { return nil }
+            switch entry.content {
+            case .edit, .deletion: request = nil
+            case .fileRequest(let id): request = id.bytes
+            default: return nil
+            }
+            (self.draft, conversation, target) = (draft, entry.conversation, entry.target)
+        }
+
+        var lostRequest: LostRequest? {
+            request.flatMap { FileID($0) }.map { LostRequest(file: $0, author: conversation) }
+        }
+
+        /// The receipt for a destroyed message of a group names the group as its device, and has the group's number.
+        func isLost(in receipt: StreamReceipt) -> Bool {
+            let group: DeviceID? = Address(conversation)?.group?.asDevice
+            guard group != nil || receipt.reader.text == conversation else { return false }
+            let place: Int64? =
+                receipt.key.column == sentOn ? number : receipt.key.device == group ? numberInGroup : nil
+            return place.map { receipt.expired.contains(StreamNumber(clamping: $0)) } ?? false
+        }
+    }
+
+    private static let name: String = "unmarkedSends"
+    private static let countMax: Int = 200
+
+    private let history: History
+
+    init(_ history: History) { self.history = history }
+
+    /// Call it before the history takes the change.
+    func follow(_ change: HistoryChange) throws -> [LostRequest] {
+        switch change {
+        case .encrypted(let draft, _, let key, let number):
+            // After a restore, a draft goes again without an entry in the outbox.
+            let entry: OutboxEntry? = try history.outbox(where: "draft = ?", [draft]).first
+            guard var send = try entry.map(Send.init) ?? all().first(where: { $0.draft == draft }) else { break }
+            (send.sentOn, send.number, send.numberInGroup) = (key.column, Int64(remote: number), nil)
+            try put(send)
+        case .echo(_, let place) where place.to.isGroup:
+            let (sentOn, number): (String, Int64) = (place.key.column, Int64(remote: place.number))
+            guard var send = try all().first(where: { $0.sentOn == sentOn && $0.number == number }) else { break }
+            send.numberInGroup = Int64(remote: place.delivery.number)
+            try put(send)
+        case .refused(let draft, _, _):
+            // Its number goes to the next message. The history itself tells of a refused change.
+            try take { $0.draft == draft }
+            return try history.outbox(where: "draft = ?", [draft]).compactMap { Send($0)?.lostRequest }
+        case .receipt(let receipt) where !receipt.expired.isEmpty:
+            let lost: [Send] = try take { $0.isLost(in: receipt) }
+            for send in lost { try tell(of: send) }
+            return lost.compactMap(\.lostRequest)
+        default: break
+        }
+        return []
+    }
+
+    private func tell(of send: Send) throws {
+        guard let target = send.target, try history.message(target) != nil else { return }
+        try history.keep(
+            RoostClient.FailedSend(
+                "your edit or deletion of #\(target)", to: send.conversation,
+                reason: "others may still see the earlier text", batch: nil, hadEvent: false))
+    }
+
+    private func all() throws -> [Send] { try history.value([Send].self, named: Self.name) ?? [] }
+
+    private func put(_ send: Send) throws {
+        let sends: [Send] = try all().filter { $0.draft != send.draft } + [send]
+        try history.setValue(Array(sends.suffix(Self.countMax)), named: Self.name)
+    }
+
+    @discardableResult
+    private func take(where isOver: (Send) -> Bool) throws -> [Send] {
+        let sends: [Send] = try all()
+        if sends.contains(where: isOver) { try history.setValue(sends.filter { !isOver($0) }, named: Self.name) }
+        return sends.filter(isOver)
+    }
+}
