@@ -72,9 +72,10 @@ def is_author_warned(world, reader, message):
     return is_warned and sees_gap and mark(world, message) == "✓"
 
 
-def is_blocked_again(_, reader, message):
-    """A restore has brought back a block, which drops the second turn. A blocked sender keeps one tick."""
-    return reader is message.chat and reader in message.at_risk and message.author.name in reader.blocked
+def is_blocked_again(world, reader, message):
+    """A block, perhaps one that the restore has brought back, drops the second turn. One tick stays."""
+    is_blocked = reader is message.chat and message.author.name in reader.blocked
+    return is_blocked and reader in message.at_risk and mark(world, message) == "✓"
 
 
 def has_waited_for(world, account, message):

@@ -36,7 +36,7 @@ class World(contextlib.ExitStack):
         # These are by the time of the step. A result is a token, a code, a group's id or the like.
         self.devices, self.results, self.saved_chats = {}, {}, {}
         self.findings = []
-        # A second restore of these accounts need not ask for --drop-names again.
+        # Accounts with their namesakes. A second restore need not ask for --drop-names again.
         self.dropped_on_request = set()
 
     def begin(self, is_older):

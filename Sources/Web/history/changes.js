@@ -4,7 +4,6 @@ import { Messages } from "./messages.js";
 import { OwnMessages } from "./own-messages.js";
 import { Store } from "./store.js";
 import { result } from "./transaction.js";
-import { followUnmarked } from "./unmarked.js";
 import { isBarred } from "./writers.js";
 
 /** @typedef {import("./entry.js").Entry} Entry */
@@ -53,13 +52,10 @@ export class Changes {
 
     /** @param {Update} update */
     async apply(update) {
-        for (const { chat, file } of await followUnmarked(this.#payloads, update)) {
-            const content = file ? { type: "file answer", id: file, gone: true }
-                : { type: "event", event: { event: "changeLost" } };
-            await this.#messages.addOnce({ chat, author: file ? chat : this.#user, atMs: Date.now(), content });
-        }
         switch (update.type) {
-            case "message": return this.#messages.addOnce(update.message);
+            case "message":
+                await this.own.written(update.message);
+                return this.#messages.addOnce(update.message);
             case "arrived": return this.store.follow(update.place, update.lostFrom);
             case "keepPlace": return this.#messages.keepPlace(update.place, update.about);
             case "returned": return this.own.returned(update.place);
@@ -67,7 +63,9 @@ export class Changes {
             case "sent": return this.own.sent(update.id, update.sentAtMs);
             case "refused": return this.own.refuse(update.id, update.code);
             case "withdrawn": return this.own.withdraw(update.id);
-            case "receipt": return this.marks.takeReceipt(update.receipt);
+            case "receipt":
+                await this.own.takeReceipt(update.receipt);
+                return this.marks.takeReceipt(update.receipt);
             case "beyondRepair": return this.marks.giveUpUndelivered(update.chat);
             case "groupReceipt": return this.marks.takeGroupReceipt(update.receipt);
             case "report": return this.marks.takeReport(update);

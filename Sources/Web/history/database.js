@@ -105,9 +105,7 @@ export class Database {
                 else transaction.objectStore("records").delete(key);
                 // Until it is `sent`, a message can move to another number.
                 if (key.startsWith("message ") && record?.content) {
-                    await changes.apply({
-                        type: "progress", id: record.id, fields: { origin: [this.#device, record.stream, record.n] },
-                    });
+                    await changes.own.progress(record.id, { origin: [this.#device, record.stream, record.n] });
                 }
             }
         }, records.size > 0 ? "strict" : "relaxed");

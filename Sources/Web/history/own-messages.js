@@ -7,11 +7,20 @@ import { result } from "./transaction.js";
 /** @typedef {import("./entry.js").Entry} Entry */
 /** @typedef {import("./entry.js").Place} Place */
 
+/**
+ * An edit, a deletion or a request for a file. It has no line that could show its loss.
+ *
+ * @typedef {{ id: number, chat: string, file?: any, tick?: number, origin?: any[], received?: any[] }} Unmarked
+ */
+
+const unmarkedMax = 200;
+
 /** Follows the messages of this device until they are sent. Undoes a change that is refused. */
 export class OwnMessages {
     #store;
     #marks;
     #entries;
+    #payloads;
     #undo;
     #user;
 
@@ -25,6 +34,7 @@ export class OwnMessages {
         this.#store = store;
         this.#marks = marks;
         this.#entries = transaction.objectStore("entries");
+        this.#payloads = transaction.objectStore("payloads");
         this.#undo = transaction.objectStore("undo");
         this.#user = user;
     }
@@ -37,8 +47,13 @@ export class OwnMessages {
      */
     async progress(id, progress) {
         const entry = await this.#byId(id);
-        // A change that is `sent` can no longer be refused.
-        if (!entry) return progress.tick === ticks.sent ? result(this.#undo.delete(id)) : undefined;
+        if (!entry) {
+            // After a restore it goes again, and the loss of one turn says nothing.
+            await this.#unmarked((send) => (send.id !== id ? send
+                : send.tick === ticks.sent && progress.origin ? [] : { ...send, ...progress }));
+            // A change that is `sent` can no longer be refused.
+            return progress.tick === ticks.sent ? result(this.#undo.delete(id)) : undefined;
+        }
         // The tick of a message that is sent again stays.
         if (progress.tick && entry.isDoubted !== undefined) return undefined;
         const next = begun({ ...entry, ...progress }, (progress.tick ?? 0) >= ticks.sent);
@@ -71,6 +86,7 @@ export class OwnMessages {
      */
     async returned({ chat, origin, received, atMs }) {
         const entry = origin && (await result(this.#entries.index("origin").get(origin)));
+        if (!entry) await this.#unmarked((send) => (`${send.origin}` === `${origin}` ? { ...send, received } : send));
         if (entry?.chat !== chat) return;
         const next = { ...entry, received, [entry.isDoubted === undefined ? "atMs" : "againAtMs"]: atMs };
         await this.#store.put(next);
@@ -94,14 +110,40 @@ export class OwnMessages {
         }
         // Its number goes to the next message.
         if (entry) return this.#store.put({ ...entry, refused: code, origin: undefined });
+        const all = await this.#unmarked((send) => (send.id !== id ? send : []));
+        const { file, chat } = all.find((send) => send.id === id) ?? {};
+        if (file && code === "UNKNOWN_USER") {
+            for (const entry of await result(this.#entries.index("file").getAll(file))) {
+                if (entry.author === chat) await this.#store.put({ ...entry, fileState: "gone" });
+            }
+        }
         const before = (await result(this.#undo.get(id)))?.before;
         if (!before) return;
         await result(this.#undo.delete(id));
         // The entry may have disappeared meanwhile.
         if (await result(this.#entries.count(before.key))) await this.#store.put(before);
-        const event = { event: "unchanged", code };
-        const { chat } = before;
-        await this.#store.append({ chat, author: this.#user, atMs: Date.now(), type: "event", text: "", event });
+        await this.#note(before.chat, { event: "unchanged", code });
+    }
+
+    /** @param {import("./entry.js").Message} message */
+    async written({ id, chat, content }) {
+        if (id && ["edit", "deletion", "file request"].includes(content.type)) {
+            await this.#unmarked((send) => send, { id, chat, file: content.id });
+        }
+    }
+
+    /** @param {any} receipt That for a destroyed message names the group as its device, and has the group's number. */
+    async takeReceipt({ reader, device, stream, expired }) {
+        if (!expired?.length) return;
+        const isLost = (/** @type {Unmarked} */ { chat, origin = [], received = [] }) => {
+            const n = origin[0] === device && origin[1] === stream ? origin[2] : received[0] === device && received[2];
+            return (chat.startsWith("~") || reader === chat)
+                && expired.some((/** @type {any} */ { from, upTo }) => from <= n && n <= upTo);
+        };
+        for (const { chat, file } of (await this.#unmarked((send) => (isLost(send) ? [] : send))).filter(isLost)) {
+            if (file) this.#store.addTask({ to: chat, content: { type: "file request", id: file } });
+            else await this.#note(chat, { event: "changeLost" });
+        }
     }
 
     /** @param {number} id */
@@ -119,6 +161,24 @@ export class OwnMessages {
             if (entry.id && !entry.refused && (entry.tick ?? 0) < ticks.sent) await this.refuse(entry.id, "LOGGED_OUT");
         }
         return entries.at(-1)?.key ?? 0;
+    }
+
+    /** @param {string} chat @param {any} event */
+    #note(chat, event) {
+        return this.#store.append({ chat, author: this.#user, atMs: Date.now(), type: "event", text: "", event });
+    }
+
+    /**
+     * @param {(send: Unmarked) => Unmarked | never[]} change
+     * @param {Unmarked[]} added
+     * @returns {Promise<Unmarked[]>} The list before the change.
+     */
+    async #unmarked(change, ...added) {
+        const all = (await result(this.#payloads.get(["unmarked"]))) ?? [];
+        if (all[0] || added[0]) {
+            this.#payloads.put([...all.flatMap(change), ...added].slice(-unmarkedMax), ["unmarked"]);
+        }
+        return all;
     }
 
     /** @param {number} id @returns {Promise<Entry | undefined>} */

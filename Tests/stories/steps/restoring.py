@@ -137,9 +137,9 @@ class Restore(Step):
         if result.returncode:
             assert "--drop-names" in said, f"the link names no conflict:\n{said}"
             link(world, self.region, "--drop-names")
-            world.dropped_on_request.update(namesakes)
+            world.dropped_on_request.update((each, model.holder(each.name)) for each in namesakes)
         else:
-            unasked = [account for account in namesakes if account not in world.dropped_on_request]
+            unasked = [each for each in namesakes if (each, model.holder(each.name)) not in world.dropped_on_request]
             dropped = [account.name for account in unasked if account.state == "lost" and account.open("password")]
             world.expect(not dropped, "a link drops nobody for a namesake unasked", f"{dropped}:\n{said}")
 

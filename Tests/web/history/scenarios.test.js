@@ -229,6 +229,8 @@ if (typeof document !== "undefined") {
                 const n = 2 + index;
                 await write(chatOf(word), n, { type: "deletion", about: new Uint8Array(16) });
                 await device.play(["sent", word, `m${n}`]);
+                const place = { origin: [account.device, "1", n], received: [`${0x5f0c2a91d3e4b687n}`, "1", n] };
+                if (word === "group") await save({ type: "returned", place: { chat: group, ...place } });
                 await device.play([loss, word, "bob", "1", "1"]);
                 same((await device.lookUp(["lines", word]))?.[0], "");
                 for (const upTo of [n, n + 1]) await device.play([loss, word, "bob", `${n}`, `${upTo}`]);

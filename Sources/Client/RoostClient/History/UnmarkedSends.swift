@@ -3,15 +3,10 @@ import RoostCore
 import RoostDevice
 import RoostEncryption
 import RoostFiles
+import RoostFrames
 
 /// Follows this device's latest edits, deletions and requests for files. They have no line that could show their loss.
 struct UnmarkedSends {
-    /// A request for a file that will get no answer.
-    struct LostRequest {
-        let file: FileID
-        let author: String
-    }
-
     private struct Send: Codable {
         let draft: UInt64
         let conversation: String
@@ -33,10 +28,6 @@ struct UnmarkedSends {
             (self.draft, conversation, target) = (draft, entry.conversation, entry.target)
         }
 
-        var lostRequest: LostRequest? {
-            request.flatMap { FileID($0) }.map { LostRequest(file: $0, author: conversation) }
-        }
-
         /// The receipt for a destroyed message of a group names the group as its device, and has the group's number.
         func isLost(in receipt: StreamReceipt) -> Bool {
             let group: DeviceID? = Address(conversation)?.group?.asDevice
@@ -54,36 +45,41 @@ struct UnmarkedSends {
 
     init(_ history: History) { self.history = history }
 
-    /// Call it before the history takes the change.
-    func follow(_ change: HistoryChange) throws -> [LostRequest] {
+    /// Call it before the history takes the change. Returns a requested file whose author's account is gone.
+    func follow(_ change: HistoryChange) throws -> (file: FileID, author: String)? {
         switch change {
         case .encrypted(let draft, _, let key, let number):
-            // After a restore, a draft goes again without an entry in the outbox.
-            let entry: OutboxEntry? = try history.outbox(where: "draft = ?", [draft]).first
-            guard var send = try entry.map(Send.init) ?? all().first(where: { $0.draft == draft }) else { break }
-            (send.sentOn, send.number, send.numberInGroup) = (key.column, Int64(remote: number), nil)
+            guard let entry = try history.outbox(where: "draft = ?", [draft]).first else {
+                // It goes again after a restore, so the loss of one turn says nothing.
+                try take { $0.draft == draft }
+                break
+            }
+            guard var send = Send(entry) else { break }
+            (send.sentOn, send.number) = (key.column, Int64(remote: number))
             try put(send)
         case .echo(_, let place) where place.to.isGroup:
             let (sentOn, number): (String, Int64) = (place.key.column, Int64(remote: place.number))
             guard var send = try all().first(where: { $0.sentOn == sentOn && $0.number == number }) else { break }
             send.numberInGroup = Int64(remote: place.delivery.number)
             try put(send)
-        case .refused(let draft, _, _):
+        case .refused(let draft, let code, _):
             // Its number goes to the next message. The history itself tells of a refused change.
             try take { $0.draft == draft }
-            return try history.outbox(where: "draft = ?", [draft]).compactMap { Send($0)?.lostRequest }
+            guard code == .unknownUser, let entry = try history.outbox(where: "draft = ?", [draft]).first else { break }
+            if case .fileRequest(let file) = entry.content { return (file, entry.conversation) }
         case .receipt(let receipt) where !receipt.expired.isEmpty:
-            let lost: [Send] = try take { $0.isLost(in: receipt) }
-            for send in lost { try tell(of: send) }
-            return lost.compactMap(\.lostRequest)
+            for send in try take(where: { $0.isLost(in: receipt) }) { try handleLoss(of: send) }
         default: break
         }
-        return []
+        return nil
     }
 
-    private func tell(of send: Send) throws {
+    private func handleLoss(of send: Send) throws {
+        if let file = send.request.flatMap({ FileID($0) }) {
+            try history.write(.fileRequest(file), to: send.conversation)
+        }
         guard let target = send.target, try history.message(target) != nil else { return }
-        try history.keep(
+        try history.keepOnce(
             RoostClient.FailedSend(
                 "your edit or deletion of #\(target)", to: send.conversation,
                 reason: "others may still see the earlier text", batch: nil, hadEvent: false))

@@ -1,7 +1,7 @@
 import Foundation
 
 extension RoostClient {
-    /// A text or a file that this device had accepted, and that has not reached its readers.
+    /// A text, a file or a change that this device had accepted, and that has not reached its readers.
     public struct FailedSend: Identifiable, Codable, Equatable, Sendable, CustomStringConvertible {
         /// Names the failure.
         public let id: String

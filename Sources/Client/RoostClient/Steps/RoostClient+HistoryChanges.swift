@@ -8,7 +8,7 @@ extension RoostClient {
     func apply(_ change: HistoryChange, in step: Step) throws {
         let history = step.history
         guard let user = machine?.encryption.user else { return }
-        for lost in try UnmarkedSends(history).follow(change) {
+        if let lost = try UnmarkedSends(history).follow(change) {
             try exchangeFiles(in: step) { $0.answered(lost.file, by: lost.author, isThere: false) }
         }
         switch change {

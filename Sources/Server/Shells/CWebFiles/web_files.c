@@ -246,8 +246,6 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/history/transfer.js"
 #include "file.h"
-#define FILE_PATH "../../../Web/history/unmarked.js"
-#include "file.h"
 #define FILE_PATH "../../../Web/history/witness.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/history/writers.js"
