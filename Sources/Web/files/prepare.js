@@ -1,5 +1,6 @@
 import { redraw, withPixels } from "./canvas.js";
-import { describe, isRarePicture, kindOf, unknownType } from "./kinds.js";
+import { describe, isRarePicture } from "./description.js";
+import { kindOf, unknownType } from "./kinds.js";
 import { mayHaveMetadata, withoutMetadata } from "./metadata.js";
 import { makePreview } from "./preview.js";
 

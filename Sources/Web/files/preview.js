@@ -1,5 +1,6 @@
 import { redraw, withPixels } from "./canvas.js";
-import { describe, kindOf } from "./kinds.js";
+import { describe } from "./description.js";
+import { kindOf } from "./kinds.js";
 
 /** What a message may carry: see "Files in messages" on the page of the client protocol. */
 const previewBytesMax = 16 * 1024;

@@ -1,4 +1,4 @@
-import { voiceType } from "./kinds.js";
+import { voiceType } from "./description.js";
 import { columnsOf } from "./waveform.js";
 import { withIndex } from "./webm.js";
 

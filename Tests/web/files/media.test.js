@@ -1,6 +1,7 @@
 import { isSame, join, toHex } from "../../../Sources/Web/encryption/bytes.js";
 import { blobSource, chunkBytes, sealFile, tagBytes } from "../../../Sources/Web/encryption/file.js";
-import { describe, kindOf, safeType, unknownType, voiceType } from "../../../Sources/Web/files/kinds.js";
+import { describe, voiceType } from "../../../Sources/Web/files/description.js";
+import { kindOf, safeType, unknownType } from "../../../Sources/Web/files/kinds.js";
 import { rangeOf, readRange } from "../../../Sources/Web/files/ranges.js";
 import { columnsOf } from "../../../Sources/Web/files/waveform.js";
 import { withIndex } from "../../../Sources/Web/files/webm.js";

@@ -176,6 +176,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/files/canvas.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/files/description.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/files/download.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/files/file-cache.js"

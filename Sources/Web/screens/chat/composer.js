@@ -1,6 +1,7 @@
 import { fill, icon, instead, make, tool } from "../../elements/make.js";
 import { utf8 } from "../../encryption/bytes.js";
-import { describe, isVisual } from "../../files/kinds.js";
+import { describe } from "../../files/description.js";
+import { isVisual } from "../../files/kinds.js";
 import { trimmed } from "../../history/markup.js";
 import { ticks } from "../../history/ticks.js";
 import { t } from "../../languages/text.js";

@@ -1,7 +1,8 @@
 import { icon, make } from "../../elements/make.js";
 import { button, fileLabel } from "../../elements/parts.js";
 import { toHex } from "../../encryption/bytes.js";
-import { describe, isVisual, kindOf } from "../../files/kinds.js";
+import { describe } from "../../files/description.js";
+import { isVisual, kindOf } from "../../files/kinds.js";
 import { copyOf, fileOf, storeFiles } from "../../files/stored-file.js";
 import { abandonUpload, isPassing, uploadFile } from "../../files/upload.js";
 import { DatabaseClosed } from "../../history/database.js";

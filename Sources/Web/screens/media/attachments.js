@@ -1,6 +1,7 @@
 import { icon, make, showBlob } from "../../elements/make.js";
 import { fileLabel } from "../../elements/parts.js";
-import { isRarePicture, isVisual, kindOf } from "../../files/kinds.js";
+import { isRarePicture } from "../../files/description.js";
+import { isVisual, kindOf } from "../../files/kinds.js";
 import { t } from "../../languages/text.js";
 import { size } from "../../wording/words.js";
 import { explainFile, keyOf, loadPicture, nameOf, previewBlob, save, Unreadable } from "./file-loading.js";

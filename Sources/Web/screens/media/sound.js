@@ -1,6 +1,6 @@
 import { fill, icon, make, tool } from "../../elements/make.js";
 import { button, fileLabel } from "../../elements/parts.js";
-import { describe } from "../../files/kinds.js";
+import { describe } from "../../files/description.js";
 import { columnsOf } from "../../files/waveform.js";
 import { t } from "../../languages/text.js";
 import { size } from "../../wording/words.js";

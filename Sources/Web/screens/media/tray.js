@@ -1,6 +1,7 @@
 import { icon, make, showBlob, tool } from "../../elements/make.js";
 import { safeName } from "../../files/file-name.js";
-import { describe, kindOf } from "../../files/kinds.js";
+import { describe } from "../../files/description.js";
+import { kindOf } from "../../files/kinds.js";
 import { t } from "../../languages/text.js";
 import { list, size } from "../../wording/words.js";
 import { previewBlob } from "./file-loading.js";
