@@ -304,6 +304,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/screens/chat/composer.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/screens/chat/delivery.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/screens/chat/emoji.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/screens/chat/forward.js"

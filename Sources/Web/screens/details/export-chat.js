@@ -1,7 +1,8 @@
 import { ask } from "../../elements/dialogs.js";
 import { safeName } from "../../files/file-name.js";
 import { t } from "../../languages/text.js";
-import { isLine, preview, troubleOf } from "../home/sentences.js";
+import { isLine, preview } from "../home/sentences.js";
+import { troubleOf } from "../chat/delivery.js";
 import { saveAs } from "../media/file-loading.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
