@@ -141,8 +141,10 @@ export class OwnMessages {
                 && expired.some((/** @type {any} */ { from, upTo }) => from <= n && n <= upTo);
         };
         for (const { chat, file } of (await this.#unmarked((send) => (isLost(send) ? [] : send))).filter(isLost)) {
+            const { last } = await this.#store.chat(chat);
+            if (!last) continue;
             if (file) this.#store.addTask({ to: chat, content: { type: "file request", id: file } });
-            else await this.#note(chat, { event: "changeLost" });
+            else if (last.event?.event !== "changeLost") await this.#note(chat, { event: "changeLost" });
         }
     }
 

@@ -227,18 +227,26 @@ if (typeof document !== "undefined") {
         try {
             for (const [index, [word, loss]] of [["bob", "dropped"], ["group", "destroyed"]].entries()) {
                 const n = 2 + index;
+                await device.play(["arrive", word, "bob", "m1"]);
                 await write(chatOf(word), n, { type: "deletion", about: new Uint8Array(16) });
                 await device.play(["sent", word, `m${n}`]);
                 const place = { origin: [account.device, "1", n], received: [`${0x5f0c2a91d3e4b687n}`, "1", n] };
                 if (word === "group") await save({ type: "returned", place: { chat: group, ...place } });
                 await device.play([loss, word, "bob", "1", "1"]);
-                same((await device.lookUp(["lines", word]))?.[0], "");
+                same((await device.lookUp(["lines", word]))?.[0], "m1");
                 for (const upTo of [n, n + 1]) await device.play([loss, word, "bob", `${n}`, `${upTo}`]);
-                same((await device.lookUp(["lines", word]))?.[0], "(changeLost)");
+                same((await device.lookUp(["lines", word]))?.[0], "m1 | (changeLost)");
             }
             const id = new Uint8Array(32);
             const file = { type: "file", id, key: id, size: 1n, name: "egg", mediaType: "text/plain" };
             await save(...device.arrival("carol", "carol", "m7", file));
+            await write("carol", 4, { type: "deletion", about: new Uint8Array(16) });
+            await write("carol", 6, { type: "file request", id });
+            for (const line of ["sent carol m4", "again carol m4 5", "sent carol m6"]) {
+                await device.play(line.split(" "));
+            }
+            await save(...await device.updatesOf("dropped", "carol", ["carol", "4", "6"]));
+            same([...(await database.tasks(device.lastTask))].length, 1, "the request goes again");
             await database.change((all) => all.askForFile(id));
             await write("carol", 8, { type: "file request", id });
             await save({ type: "refused", id: 8, code: "UNKNOWN_USER" });
