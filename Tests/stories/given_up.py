@@ -83,9 +83,6 @@ def restore(model, region):
             continue
         deleted = backup.files & {time for (_, time), is_open in account.grants.items() if not is_open}
         if account.home != region:
-            if region in account.former_homes:
-                # Its chat backup consists of files.
-                account.saved = None
             if account in backup.accounts and account.state in ("released", "lost"):
                 # No other region knows any more that it had moved away, so it may be back.
                 account.state, account.may_be_back = "unknown", True
@@ -143,6 +140,10 @@ def risk_messages(model, region, since):
 
 def lose_files(model, region, since):
     model.files = {time: file for time, file in model.files.items() if time < since or region not in file[1]}
+    for account in model.accounts:
+        # A chat backup consists of files, which a move leaves behind.
+        if account.home != region and region in account.former_homes:
+            account.saved = None
 
 
 def lose_account(model, account):
