@@ -267,7 +267,10 @@ def test_a_send_says_that_the_name_has_changed_hands(acquainted, tmp_path):
 
 
 def test_the_author_hears_of_a_deletion_that_the_nodes_have_dropped(acquainted, person):
-    node, _, _ = acquainted()
+    node, device, _ = acquainted()
+    sample = json.loads((build.ROOT / "Tests/released/records/untold-losses").read_text())
+    for name, value in sample.items():
+        device.sql("INSERT INTO setting VALUES (?, ?)", name, value.encode())
     alice, bob = (person(name, node, registers=False) for name in ("alice", "bob"))
     alice.enter("/to bob", "a secret")
     bob.prints("a secret")
@@ -279,6 +282,8 @@ def test_the_author_hears_of_a_deletion_that_the_nodes_have_dropped(acquainted, 
     bob.prints("no longer blocked")
     alice.enter("again")
     alice.prints("your edit or deletion of #")
+    [[_, kept]] = device.sql("SELECT * FROM setting WHERE name = 'unmarkedSends'")
+    assert json.loads(kept) == json.loads(sample["unmarkedSends"])
 
 
 def test_nobody_waits_for_a_lost_file_of_a_deleted_account(acquainted, tmp_path):

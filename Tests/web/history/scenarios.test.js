@@ -6,6 +6,7 @@ import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { states } from "../../../Sources/Web/encryption/report.js";
 import { Database } from "../../../Sources/Web/history/database.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
+import { result } from "../../../Sources/Web/history/transaction.js";
 import { askAboutReader } from "../../../Sources/Web/session/readers.js";
 import { same, test } from "../suite.js";
 
@@ -231,7 +232,15 @@ if (typeof document !== "undefined") {
                 await write(chatOf(word), n, { type: "deletion", about: new Uint8Array(16) });
                 await device.play(["sent", word, `m${n}`]);
                 const place = { origin: [account.device, "1", n], received: [`${0x5f0c2a91d3e4b687n}`, "1", n] };
-                if (word === "group") await save({ type: "returned", place: { chat: group, ...place } });
+                if (word === "group") {
+                    await save({ type: "returned", place: { chat: group, ...place } });
+                    const url = new URL("../../released/records/browser-unmarked", import.meta.url);
+                    const sample = await (await fetch(url)).json();
+                    await database.change(async (_, transaction) => {
+                        same(await result(transaction.objectStore("payloads").get(sample.key)), sample.value);
+                        transaction.objectStore("payloads").put(sample.value, sample.key);
+                    });
+                }
                 await device.play([loss, word, "bob", "1", "1"]);
                 same((await device.lookUp(["lines", word]))?.[0], "m1");
                 for (const upTo of [n, n + 1]) await device.play([loss, word, "bob", `${n}`, `${upTo}`]);
