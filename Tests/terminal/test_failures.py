@@ -266,7 +266,8 @@ def test_a_send_says_that_the_name_has_changed_hands(acquainted, tmp_path):
     assert "the name was given out again" in alice.roost("send", "bob", "welcome").stderr
 
 
-def test_the_author_hears_of_a_deletion_that_the_nodes_have_dropped(acquainted, person):
+@pytest.mark.parametrize("change", ["/delete", "/react 👍"])
+def test_the_author_hears_of_a_change_that_the_nodes_have_dropped(acquainted, person, change):
     node, device, _ = acquainted()
     sample = json.loads((build.ROOT / "Tests/released/records/untold-losses").read_text())
     for name, value in sample.items():
@@ -276,12 +277,12 @@ def test_the_author_hears_of_a_deletion_that_the_nodes_have_dropped(acquainted, 
     bob.prints("a secret")
     bob.enter("/block alice")
     bob.prints("is blocked")
-    alice.enter("/delete", "unheard")
+    alice.enter(change, "unheard")
     wait_for("one tick", lambda: re.search("✓.*unheard|unheard.*✓", alice.output.read_text()))
     bob.enter("/unblock alice")
     bob.prints("no longer blocked")
     alice.enter("again")
-    alice.prints("your edit or deletion of #")
+    alice.prints("your change of #")
     [[_, kept]] = device.sql("SELECT * FROM setting WHERE name = 'unmarkedSends'")
     assert json.loads(kept) == json.loads(sample["unmarkedSends"])
 

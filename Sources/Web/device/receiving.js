@@ -101,8 +101,8 @@ async function open(state, incoming) {
     // Not earlier: the person's `read` covers all that has arrived.
     state.updates.push({ type: "arrived", place, lostFrom });
     if (kind === "EXPIRED") {
-        // The notice does not say to whom another device of this account had written.
-        if (place.received) state.show(place, { type: "event", event: { event: "expired" } });
+        // A copy that has only expired names no original.
+        if (BigInt(place.origin?.[1] ?? 0) < 2n ** 63n) state.show(place, { type: "event", event: { event: "expired" } });
         return undefined;
     }
     if (isGroup(to) && kind === "GROUP_EVENT") return takeEvent(state, incoming);

@@ -150,11 +150,7 @@ export class Messages {
                 // A request of this account to somebody else is not for its devices.
                 if (name === author) this.#store.addTask({ file: content.id, from: author });
                 return undefined;
-            case "file answer":
-                for (const entry of await result(this.#entries.index("file").getAll(content.id))) {
-                    if (entry.author !== author || entry.fileState !== "asked") continue;
-                    await this.#store.put({ ...entry, fileState: content.gone ? "gone" : "back" });
-                }
+            case "file answer": return this.#store.takeFileAnswer(content.id, author, content.gone);
         }
         return undefined;
     }

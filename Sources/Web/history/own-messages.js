@@ -8,7 +8,7 @@ import { result } from "./transaction.js";
 /** @typedef {import("./entry.js").Place} Place */
 
 /**
- * An edit, a deletion or a request for a file. It has no line that could show its loss.
+ * A change of a message, or a request for a file. It has no line that could show its loss.
  *
  * @typedef {{ id: number, chat: string, file?: any, tick?: number, origin?: any[], received?: any[] }} Unmarked
  */
@@ -112,11 +112,7 @@ export class OwnMessages {
         if (entry) return this.#store.put({ ...entry, refused: code, origin: undefined });
         const all = await this.#unmarked((send) => (send.id !== id ? send : []));
         const { file, chat } = all.find((send) => send.id === id) ?? {};
-        if (file && code === "UNKNOWN_USER") {
-            for (const entry of await result(this.#entries.index("file").getAll(file))) {
-                if (entry.author === chat) await this.#store.put({ ...entry, fileState: "gone" });
-            }
-        }
+        if (file && code === "UNKNOWN_USER") await this.#store.takeFileAnswer(file, chat, true);
         const before = (await result(this.#undo.get(id)))?.before;
         if (!before) return;
         await result(this.#undo.delete(id));
@@ -127,7 +123,7 @@ export class OwnMessages {
 
     /** @param {import("./entry.js").Message} message */
     async written({ id, chat, content }) {
-        if (id && ["edit", "deletion", "file request"].includes(content.type)) {
+        if (id && ["edit", "deletion", "reaction", "file request"].includes(content.type)) {
             await this.#unmarked((send) => send, { id, chat, file: content.id });
         }
     }
@@ -176,10 +172,10 @@ export class OwnMessages {
      * @returns {Promise<Unmarked[]>} The list before the change.
      */
     async #unmarked(change, ...added) {
+        /** @type {Unmarked[]} */
         const all = (await result(this.#payloads.get(["unmarked"]))) ?? [];
-        if (all[0] || added[0]) {
-            this.#payloads.put([...all.flatMap(change), ...added].slice(-unmarkedMax), ["unmarked"]);
-        }
+        const next = [...all.flatMap(change), ...added].slice(-unmarkedMax);
+        if (added[0] || all.some((send, index) => send !== next[index])) this.#payloads.put(next, ["unmarked"]);
         return all;
     }
 

@@ -174,12 +174,14 @@ export class Store {
      * @param {Place} place
      * @param {number} lostFrom
      */
-    async follow({ chat: name, received, atMs }, lostFrom) {
-        if (!received) return;
+    async follow({ chat: name, received, origin, atMs }, lostFrom) {
+        // A copy has the number of its original.
+        const address = received ?? (lostFrom && origin);
+        if (!address) return;
         const chat = await this.chat(name);
-        const before = chat.stored[streamOf(received)] ?? 0;
-        raise(chat.stored, received);
-        const count = lostFrom > 0 ? received[2] - Math.max(lostFrom, before + 1) : 0;
+        const before = chat.stored[streamOf(address)] ?? 0;
+        if (received) raise(chat.stored, received);
+        const count = lostFrom > 0 ? address[2] - Math.max(lostFrom, before + 1) : 0;
         if (count <= 0) return;
         const event = { event: "lost", count };
         await this.append({ chat: chat.name, author: "", atMs, type: "event", text: "", event });
@@ -195,6 +197,14 @@ export class Store {
     async named(message, chat) {
         const entries = message ? await result(this.#entries.index("message").getAll(message)) : [];
         return entries.filter((entry) => entry.chat === chat);
+    }
+
+    /** @param {Uint8Array<ArrayBuffer>} id @param {string | undefined} author @param {boolean} isGone */
+    async takeFileAnswer(id, author, isGone) {
+        for (const entry of await result(this.#entries.index("file").getAll(id))) {
+            if (entry.author !== author || entry.fileState !== "asked") continue;
+            await this.put({ ...entry, fileState: isGone ? "gone" : "back" });
+        }
     }
 
     /** @param {Task} task */

@@ -123,6 +123,7 @@ class OneNode(Trial):
             eventually(self.expect_loss_of, lacking)
         if self.damage.is_harmless:
             assert not older.exists(), "--keep 1 deletes nothing"
+        return lacking
 
     def grow(self):
         self.node = self.site.grow(2, self.victim)[0]

@@ -24,4 +24,8 @@ class RunningNode(OneNode):
 
     def save(self):
         # Otherwise the run takes an unchanged account from the earlier backup, and the node meets no damage.
-        self.backup("--full")
+        if not self.backup("--full"):
+            # The block was in the node's cache, so the backup is whole. Only a read of the disk meets the damage.
+            self.site.stop(self.victim)
+            self.site.start(self.victim)
+            self.read()

@@ -151,6 +151,11 @@ if (typeof document !== "undefined") {
         same(await unread(database), [2]);
     }));
 
+    test("lost copies of another device's messages are reported", () => withDatabase(async (database) => {
+        await save(database, [received(5, {}, { lostFrom: 3, received: undefined, origin: ["9", "3", 5] })]);
+        same((await database.entries("jonas"))[0].event, { event: "lost", count: 2 });
+    }));
+
     test("lost messages are reported once", () => withDatabase(async (database) => {
         await save(database, [received(1), received(5, {}, { lostFrom: 3 }), received(6, {}, { lostFrom: 3 })]);
         same(await texts(database), ["message 1", "lost", "message 5", "message 6"]);

@@ -5,7 +5,7 @@ import RoostEncryption
 import RoostFiles
 import RoostFrames
 
-/// Follows this device's latest edits, deletions and requests for files. They have no line that could show their loss.
+/// Follows this device's latest changes of messages and requests for files. No line could show their loss.
 struct UnmarkedSends {
     private struct Send: Codable {
         let draft: UInt64
@@ -21,7 +21,7 @@ struct UnmarkedSends {
         init?(_ entry: OutboxEntry) {
             guard let draft = entry.draft else { return nil }
             switch entry.content {
-            case .edit, .deletion: request = nil
+            case .edit, .deletion, .reaction: request = nil
             case .fileRequest(let id): request = id.bytes
             default: return nil
             }
@@ -57,7 +57,8 @@ struct UnmarkedSends {
             guard var send = Send(entry) else { break }
             (send.sentOn, send.number) = (key.column, Int64(remote: number))
             try put(send)
-        case .echo(_, let place) where place.to.isGroup:
+        case .echo(let hash, let place) where place.to.isGroup:
+            guard try history.rows("SELECT 1 FROM message WHERE hash = ?", [hash.data]).isEmpty else { break }
             let (sentOn, number): (String, Int64) = (place.key.column, Int64(remote: place.number))
             guard var send = try all().first(where: { $0.sentOn == sentOn && $0.number == number }) else { break }
             send.numberInGroup = Int64(remote: place.delivery.number)
@@ -78,11 +79,14 @@ struct UnmarkedSends {
         if let file = send.request.flatMap({ FileID($0) }) {
             try history.write(.fileRequest(file), to: send.conversation)
         }
-        guard let target = send.target, try history.message(target) != nil else { return }
+        // A chat that the person has emptied must not come back.
+        guard let target = send.target,
+            try !history.rows("SELECT 1 FROM message WHERE conversation = ? LIMIT 1", [send.conversation]).isEmpty
+        else { return }
         try history.keepOnce(
             RoostClient.FailedSend(
-                "your edit or deletion of #\(target)", to: send.conversation,
-                reason: "others may still see the earlier text", batch: nil, hadEvent: false))
+                "your change of #\(target)", to: send.conversation,
+                reason: "others may not see this edit, deletion, reaction or vote", batch: nil, hadEvent: false))
     }
 
     private func all() throws -> [Send] { try history.value([Send].self, named: Self.name) ?? [] }

@@ -160,9 +160,14 @@ extension DeviceMachine {
 
     /// Handles a message that is new by its number.
     mutating func open(_ message: ServerFrame.Message) {
-        if message.content.header.kind == .groupEvent { return takeEvent(message) }
-        // The notice does not say to whom another device of this account had written.
-        if message.content.header.kind == .expired, !message.key.isCopy {
+        let header: MessageHeader = message.content.header
+        if header.kind == .groupEvent { return takeEvent(message) }
+        if header.kind == .expired, message.key.isCopy {
+            // A copy that has only expired has no origin.
+            if let origin = header.origin { step.history.append(.missed(in: origin.to, count: 1)) }
+            return
+        }
+        if header.kind == .expired {
             let delivery = Incoming.Delivery(from: message.from, key: message.key, number: message.number)
             return step.history.append(.expired(delivery, sentAt: message.sentAt))
         }

@@ -9,8 +9,7 @@ extension Mailbox {
     /// acked and are deleted like all others.
     public mutating func dropForLaggingDevices(limit: Volume) {
         guard !lagging.isBelow(limit) else { return }
-        // A device learns of missed messages with the next message of the stream, so the latest one of each stream goes
-        // last.
+        // The latest message of each stream goes last: it shows the device what the missed ones were about.
         giveUpOldest(downTo: limit.sevenEighths, keepsLatest: true)
         if !lagging.isBelow(limit) { giveUpOldest(downTo: limit.sevenEighths, keepsLatest: false) }
     }

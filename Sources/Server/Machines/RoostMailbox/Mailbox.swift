@@ -439,7 +439,8 @@ public struct Mailbox: Sendable {
             let isHeld = streams.values[place].pending.last.map { $0.number > watermark } ?? false
             // The device's own mark, not the floor: another owner may have missed the deletion too.
             let hasSkipped = streams.values[place].skippedUpTo > streams.values[place].mark(of: .device(device))
-            guard hasSkipped || isHeld && !streams.values[place].isHeldBack else { continue }
+            let hasLostEnd: Bool = streams.values[place].lostEnd(for: device, isCopy: streams.keys[place].isCopy) != nil
+            guard hasSkipped || hasLostEnd || isHeld && !streams.values[place].isHeldBack else { continue }
             result.append((streams.keys[place], streams.values[place]))
         }
         result.sort { SendingOrder.rank($0.key, $0.stream) < SendingOrder.rank($1.key, $1.stream) }

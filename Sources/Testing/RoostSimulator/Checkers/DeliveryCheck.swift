@@ -22,7 +22,9 @@ package struct DeliveryCheck: Checker {
         else { return reject(.delivery, "\(name) got a message from a person who never writes to it") }
         let sender = people[from].name
         let hasExpired = message.content == .expired
-        if hasExpired, !expiry.mayHaveExpired(from: from, to: account, number: message.number) {
+        if hasExpired, !expiry.mayHaveExpired(from: from, to: account, number: message.number),
+            !hasMissed(message, on: reader), !durability.mayBeLost([message.number], from: from, to: account)
+        {
             violate(.expiry, "\(name) was told that \(message.number) of \(sender) has expired, before its time")
         }
         guard hasExpired || message.content == options.content(from: from, to: account, number: message.number) else {
@@ -55,6 +57,7 @@ package struct DeliveryCheck: Checker {
             author: sender.user, to: people[stream.to].user, key: sender.streamKey, number: message.number)
         let hasExpired =
             message.content == .expired && expiry.mayHaveExpired(from: sibling, to: stream.to, number: message.number)
+            || header.kind == .expired && hasMissed(message, on: device)
         guard message.number <= stream.written,
             hasExpired
                 || header.origin == origin
@@ -72,6 +75,10 @@ package struct DeliveryCheck: Checker {
                 || people.isNotifiedOfMissing(message, on: device)
         else { return reject(.order, "\(name) has stored copies up to \(stored ?? 0) and got \(message.number)") }
         return true
+    }
+
+    private func hasMissed(_ message: ServerFrame.Message, on device: Int) -> Bool {
+        message.number <= people[device].missed[message.key] ?? 0
     }
 
     /// A device has logged in. That is an error if its removal was confirmed before it connected.

@@ -197,7 +197,12 @@ package final class DurabilityCheck: Checker {
         let stream = PersonStream(sender: sender, reader: reader)
         let lost = (watermark.next..<message.number).filter { !people.isWaived(stream, $0) }
         guard !lost.isEmpty else { return true }
-        guard message.lostFrom > 0, message.lostFrom <= watermark.next else { return false }
+        return message.lostFrom > 0 && message.lostFrom <= watermark.next && mayBeLost(lost, from: sender, to: reader)
+    }
+
+    /// Notes that a device was told of these lost numbers, and returns whether that can be true.
+    func mayBeLost(_ lost: [StreamNumber], from sender: Int, to reader: Int) -> Bool {
+        let stream = PersonStream(sender: sender, reader: reader)
         reportedLost[stream, default: []].formUnion(lost)
         if losses.isBeyondPromises {
             return lost.allSatisfy { $0 > sent[stream] ?? 0 || losses.mayBeLost(people.message($0, of: stream)) }

@@ -114,7 +114,7 @@ function eventSentence(home, { chat, author, note, event = { event: note }, atMs
         case "readerLeft":
             return t("A restore of the server may have lost your messages to {name}, who is no longer in the group",
                 { name });
-        case "changeLost": return t("Your edit or deletion was lost. Others may still see the earlier text");
+        case "changeLost": return t("Your edit, deletion, reaction or vote did not reach everybody");
         case "unchanged": return t("Your change was not accepted. {reason}", { reason: reasonOf(event.code) });
         default: return t("Something happened that this version of Roost does not know");
     }

@@ -117,6 +117,15 @@ import Testing
         #expect(bob.history.contains(.missed(in: message.from, count: 2)) && bob.shown == [.text("c")])
     }
 
+    @Test(arguments: [true, false]) mutating func `a copy is missed if it names its origin`(isLost: Bool) throws {
+        let (own, other) = (try #require(Address("bob")), try #require(Address("alice")))
+        let origin = MessageOrigin(author: own, to: other, key: StreamKey(device: 9, stream: 1), number: 1)
+        let content = MessageContent(MessageHeader(kind: .expired, origin: isLost ? origin : nil), body: [])
+        bob.receive(
+            .message(.init(from: own, key: .copy(of: 9, to: other, stream: 1), number: 1, content: content, sentAt: 1)))
+        #expect(bob.history.contains(.missed(in: other, count: 1)) == isLost)
+    }
+
     // MARK: A hostile server
 
     @Test mutating func `a repair that waits does not go to a new identity with the same device id`() throws {

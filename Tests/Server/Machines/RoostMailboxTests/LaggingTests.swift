@@ -73,6 +73,16 @@ import Testing
         #expect(try #require(next(for: tablet, in: mailbox)) == (11, lostFrom: 0))
     }
 
+    @Test mutating func `a device that has missed the end of a stream has it in its backlog`() {
+        append(1...8, on: key)
+        store(8, by: phone, on: key)
+        _ = confirm()
+        #expect(mailbox.streams[key]?.lostEnd(for: tablet, isCopy: false) == nil)
+        _ = mailbox.acknowledge(key, from: sender, by: .deleted, upTo: 8, freed: &freed)
+        #expect(mailbox.streams[key]?.lostEnd(for: tablet, isCopy: false) == LostNumbers(from: 1, upTo: 8))
+        #expect(mailbox.backlog(of: tablet).map(\.key) == [key] && mailbox.backlog(of: phone).isEmpty)
+    }
+
     /// Regression: seed 14025.
     @Test mutating func `a device that has missed messages also misses those that another owner has deleted`() throws {
         append(1...8, on: key)

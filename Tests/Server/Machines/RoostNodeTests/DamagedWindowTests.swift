@@ -62,6 +62,15 @@ struct DamagedWindowTests {
         #expect(lossOfBob(in: world) == nil)
     }
 
+    @Test(arguments: [1, 3]) func `the group's own loss is recorded, and its author writes on`(nodes: Int) throws {
+        var (world, _) = try play(nodes: nodes, holders: 0, lost: 2)
+        let loss = try #require(world.cluster.losses.flatMap(\.messages).first { $0.recipient.isGroup })
+        #expect(loss.sender == Address(world.ann) && loss.count == 1)
+        world.send(1, to: loss.recipient.text)
+        world.cluster.wait(milliseconds: 5000)
+        #expect(world.waiting().suffix(2) == [1, 4])
+    }
+
     @Test func `a gap stays open while the backlog owes its number`() throws {
         let (world, bodies) = try play(nodes: 3, holders: 0, lost: 2, isOwed: true)
         #expect(bodies == [1])

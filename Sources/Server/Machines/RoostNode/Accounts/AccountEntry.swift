@@ -351,7 +351,8 @@ extension InboundStream {
     func backlog(_ key: StreamKey, of device: DeviceID) -> BacklogStream {
         let watermark = watermark(of: device)
         // The backlog must not wait for messages that are held back, or for the last ones if the device missed them.
-        let top = isHeldBack || hasMissed(device) && pending.isEmpty ? watermark : lastReadable
+        let last: StreamNumber = isHeldBack || hasMissed(device) && pending.isEmpty ? watermark : lastReadable
+        let top: StreamNumber = lostEnd(for: device, isCopy: key.isCopy)?.upTo ?? last
         return BacklogStream(key: key, sender: sender, watermark: watermark, top: top)
     }
 }

@@ -119,8 +119,32 @@ extension AccountTable {
                 if bytes > Limits.batchBytesMax, !wanted.isEmpty { break }
                 wanted.append(message)
             }
+            if wanted.isEmpty, let device = fetch.device,
+                let end = stream.lostEnd(for: device, isCopy: fetch.key.isCopy), end.upTo >= fetch.from
+            {
+                answer.messages = [notice(of: end, fetch)]
+            }
         }
         return (answer, wanted)
+    }
+
+    /// Stands in for the last message of a lost end. It is never stored, and the gateway gives it a time.
+    private func notice(of end: LostNumbers, _ fetch: ReplicaRequest.Fetch) -> GatewayReply.Fetched.Message {
+        var header: MessageHeader = MessageHeader(kind: .expired)
+        if fetch.key.isCopy, let index = index(of: fetch.user) {
+            // The recipient was in the body. Only a receipt for the original still names it.
+            let original: ReceiptTable.Key? = self[index].mailbox.receipts.entries.keys.first {
+                StreamKey.copy(of: $0.stream.device, to: $0.reader, stream: $0.stream.stream) == fetch.key
+            }
+            let unknown: StreamKey = StreamKey(
+                device: fetch.key.device, stream: StreamID(fetch.key.stream.rawValue >> 1))
+            header.origin = MessageOrigin(
+                author: fetch.user, to: original?.reader ?? fetch.user, key: original?.stream ?? unknown,
+                number: end.upTo)
+        }
+        return .init(
+            number: end.upTo, lostFrom: end.from < end.upTo ? end.from : 0, sentAt: 0,
+            body: MessageContent(header, body: []).bytes)
     }
 
     /// Completes that answer with the bodies read from the log, leaving out unreadable ones.

@@ -147,7 +147,7 @@ extension SessionMachine {
             answer.sender.map {
                 ServerFrame.Message(
                     from: $0, key: key, number: message.number, content: MessageContent(bytes: message.body),
-                    lostFrom: message.lostFrom, sentAt: message.sentAt)
+                    lostFrom: message.lostFrom, sentAt: message.sentAt > 0 ? message.sentAt : clock.wallTime)
             }
         }
         fetched(key, frames, watermark: answer.watermark, now: now, into: &actions)
