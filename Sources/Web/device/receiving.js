@@ -98,11 +98,13 @@ export async function openHeld(state, fetched) {
 /** @param {State} state @param {Incoming} incoming @returns {Promise<void>} */
 async function open(state, incoming) {
     const { to, kind, body, place, device, lostFrom } = incoming;
+    // A message that was left out of a group names its author.
+    const endsGap = kind === "EXPIRED" && lostFrom > 0 && isGroup(to) === isGroup(place.author);
     // Not earlier: the person's `read` covers all that has arrived.
-    state.updates.push({ type: "arrived", place, lostFrom });
+    state.updates.push({ type: "arrived", place, lostFrom, endsGap });
     if (kind === "EXPIRED") {
-        // A copy that has only expired names no original.
-        if (BigInt(place.origin?.[1] ?? 0) < 2n ** 63n) state.show(place, { type: "event", event: { event: "expired" } });
+        // The notice does not say to whom another device of this account had written.
+        if (place.received && !endsGap) state.show(place, { type: "event", event: { event: "expired" } });
         return undefined;
     }
     if (isGroup(to) && kind === "GROUP_EVENT") return takeEvent(state, incoming);

@@ -10,7 +10,8 @@ import { result } from "./transaction.js";
 /**
  * A change of a message, or a request for a file. It has no line that could show its loss.
  *
- * @typedef {{ id: number, chat: string, file?: any, tick?: number, origin?: any[], received?: any[] }} Unmarked
+ * @typedef {{ id: number, chat: string, file?: any, isReaction?: true, tick?: number, origin?: any[],
+ *     received?: any[] }} Unmarked
  */
 
 const unmarkedMax = 200;
@@ -124,7 +125,8 @@ export class OwnMessages {
     /** @param {import("./entry.js").Message} message */
     async written({ id, chat, content }) {
         if (id && ["edit", "deletion", "reaction", "file request"].includes(content.type)) {
-            await this.#unmarked((send) => send, { id, chat, file: content.id });
+            const isReaction = content.type === "reaction" || undefined;
+            await this.#unmarked((send) => send, { id, chat, file: content.id, isReaction });
         }
     }
 
@@ -174,7 +176,9 @@ export class OwnMessages {
     async #unmarked(change, ...added) {
         /** @type {Unmarked[]} */
         const all = (await result(this.#payloads.get(["unmarked"]))) ?? [];
-        const next = [...all.flatMap(change), ...added].slice(-unmarkedMax);
+        const next = [...all.flatMap(change), ...added];
+        // Reactions are frequent, and must not push a deletion out.
+        if (next.length > unmarkedMax) next.splice(Math.max(0, all.findIndex((send) => send.isReaction)), 1);
         if (added[0] || all.some((send, index) => send !== next[index])) this.#payloads.put(next, ["unmarked"]);
         return all;
     }

@@ -173,15 +173,16 @@ export class Store {
      *
      * @param {Place} place
      * @param {number} lostFrom
+     * @param {boolean} endsGap The message itself is lost. Another device may have it unread, so no `read` covers it.
      */
-    async follow({ chat: name, received, origin, atMs }, lostFrom) {
+    async follow({ chat: name, received, origin, atMs }, lostFrom, endsGap = false) {
         // A copy has the number of its original.
         const address = received ?? (lostFrom && origin);
         if (!address) return;
         const chat = await this.chat(name);
         const before = chat.stored[streamOf(address)] ?? 0;
-        if (received) raise(chat.stored, received);
-        const count = lostFrom > 0 ? address[2] - Math.max(lostFrom, before + 1) : 0;
+        if (received && !endsGap) raise(chat.stored, received);
+        const count = lostFrom > 0 ? address[2] + Number(endsGap) - Math.max(lostFrom, before + 1) : 0;
         if (count <= 0) return;
         const event = { event: "lost", count };
         await this.append({ chat: chat.name, author: "", atMs, type: "event", text: "", event });

@@ -54,6 +54,7 @@ export class Inbox {
         const inbound = this.#open(message);
         this.#acks.set(key, Math.max(this.#acks.get(key) ?? 0, n));
         if (n > inbound.watermark) {
+            message.lostFrom &&= Math.max(message.lostFrom, inbound.watermark + 1);
             inbound.watermark = n;
             this.#changes.note(key, inbound);
             return [{ type: "show", message }];

@@ -156,6 +156,12 @@ if (typeof document !== "undefined") {
         same((await database.entries("jonas"))[0].event, { event: "lost", count: 2 });
     }));
 
+    test("the end of a gap counts as lost, and cannot be read", () => withDatabase(async (database) => {
+        await save(database, [received(1), [{ ...received(2, {}, { lostFrom: 2 })[0], endsGap: true }]]);
+        same((await database.entries("jonas"))[1].event, { event: "lost", count: 1 });
+        await database.change(async ({ store }) => same(Object.values((await store.chat("jonas")).stored), [1]));
+    }));
+
     test("lost messages are reported once", () => withDatabase(async (database) => {
         await save(database, [received(1), received(5, {}, { lostFrom: 3 }), received(6, {}, { lostFrom: 3 })]);
         same(await texts(database), ["message 1", "lost", "message 5", "message 6"]);

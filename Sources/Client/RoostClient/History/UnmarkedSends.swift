@@ -14,6 +14,7 @@ struct UnmarkedSends {
         let target: RoostClient.Message.ID?
         /// The id of the file that it asks for.
         let request: [UInt8]?
+        var isReaction: Bool?
         var sentOn: String?
         var number: Int64?
         var numberInGroup: Int64?
@@ -21,7 +22,8 @@ struct UnmarkedSends {
         init?(_ entry: OutboxEntry) {
             guard let draft = entry.draft else { return nil }
             switch entry.content {
-            case .edit, .deletion, .reaction: request = nil
+            case .edit, .deletion: request = nil
+            case .reaction: (request, isReaction) = (nil, true)
             case .fileRequest(let id): request = id.bytes
             default: return nil
             }
@@ -76,13 +78,14 @@ struct UnmarkedSends {
     }
 
     private func handleLoss(of send: Send) throws {
+        // A chat that the person has emptied must not come back.
+        if try history.rows("SELECT 1 FROM message WHERE conversation = ? LIMIT 1", [send.conversation]).isEmpty {
+            return
+        }
         if let file = send.request.flatMap({ FileID($0) }) {
             try history.write(.fileRequest(file), to: send.conversation)
         }
-        // A chat that the person has emptied must not come back.
-        guard let target = send.target,
-            try !history.rows("SELECT 1 FROM message WHERE conversation = ? LIMIT 1", [send.conversation]).isEmpty
-        else { return }
+        guard let target = send.target else { return }
         try history.keepOnce(
             RoostClient.FailedSend(
                 "your change of #\(target)", to: send.conversation,
@@ -92,8 +95,10 @@ struct UnmarkedSends {
     private func all() throws -> [Send] { try history.value([Send].self, named: Self.name) ?? [] }
 
     private func put(_ send: Send) throws {
-        let sends: [Send] = try all().filter { $0.draft != send.draft } + [send]
-        try history.setValue(Array(sends.suffix(Self.countMax)), named: Self.name)
+        var sends: [Send] = try all().filter { $0.draft != send.draft }
+        // Reactions are frequent, and must not push a deletion out.
+        if sends.count >= Self.countMax { sends.remove(at: sends.firstIndex { $0.isReaction == true } ?? 0) }
+        try history.setValue(sends + [send], named: Self.name)
     }
 
     @discardableResult

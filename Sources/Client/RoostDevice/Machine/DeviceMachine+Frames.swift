@@ -153,21 +153,18 @@ extension DeviceMachine {
     private mutating func reportMissed(before message: ServerFrame.Message) {
         guard message.lostFrom > 0, message.number > 0 else { return }
         let last = max(message.lostFrom.previous, session.watermark(from: message.from, message.key))
-        guard last < message.number.previous else { return }
+        let end: StreamNumber = message.endsGap ? message.number : message.number.previous
+        guard last < end else { return }
         let conversation = message.content.header.origin?.to ?? message.from
-        step.history.append(.missed(in: conversation, count: message.number.previous.count(after: last)))
+        step.history.append(.missed(in: conversation, count: end.count(after: last)))
     }
 
     /// Handles a message that is new by its number.
     mutating func open(_ message: ServerFrame.Message) {
-        let header: MessageHeader = message.content.header
-        if header.kind == .groupEvent { return takeEvent(message) }
-        if header.kind == .expired, message.key.isCopy {
-            // A copy that has only expired has no origin.
-            if let origin = header.origin { step.history.append(.missed(in: origin.to, count: 1)) }
-            return
-        }
-        if header.kind == .expired {
+        if message.content.header.kind == .groupEvent { return takeEvent(message) }
+        if message.endsGap { return }
+        // The notice does not say to whom another device of this account had written.
+        if message.content.header.kind == .expired, !message.key.isCopy {
             let delivery = Incoming.Delivery(from: message.from, key: message.key, number: message.number)
             return step.history.append(.expired(delivery, sentAt: message.sentAt))
         }
@@ -225,5 +222,12 @@ extension Incoming {
         self.init(
             place: place, isControl: header.kind == .control, lifetimeSeconds: header.lifetimeSeconds,
             body: Array(body))
+    }
+}
+
+extension ServerFrame.Message {
+    /// Whether it stands for the last message of its gap. Another device may have that unread, so no `read` covers it.
+    fileprivate var endsGap: Bool {
+        lostFrom > 0 && content.header.kind == .expired && (!from.isGroup || content.header.origin == nil)
     }
 }

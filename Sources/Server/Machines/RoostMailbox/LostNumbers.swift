@@ -40,16 +40,6 @@ extension InboundStream {
         return run.from.previous
     }
 
-    /// The numbers at the end that `device` will never get, although another device of the account has them. No later
-    /// message tells of them, and their sender sees them as delivered.
-    public func lostEnd(for device: DeviceID, isCopy: Bool) -> LostNumbers? {
-        guard !lost.isEmpty || missedUpTo > 0, !isHeldBack else { return nil }
-        let last: StreamNumber = isCopy ? top : deliveredUpTo
-        guard last > watermark(of: device), last > pending.last?.number ?? 0 else { return nil }
-        let first: StreamNumber = lostFrom(before: last.next, for: device)
-        return first > 0 ? LostNumbers(from: first, upTo: last) : nil
-    }
-
     /// How many lost runs begin at or before a number.
     private func placeInLost(behind number: StreamNumber) -> Int {
         var low = 0

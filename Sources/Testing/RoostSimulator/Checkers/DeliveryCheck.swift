@@ -23,7 +23,7 @@ package struct DeliveryCheck: Checker {
         let sender = people[from].name
         let hasExpired = message.content == .expired
         if hasExpired, !expiry.mayHaveExpired(from: from, to: account, number: message.number),
-            !hasMissed(message, on: reader), !durability.mayBeLost([message.number], from: from, to: account)
+            !isLostEnd(message, from: from, on: reader)
         {
             violate(.expiry, "\(name) was told that \(message.number) of \(sender) has expired, before its time")
         }
@@ -57,7 +57,7 @@ package struct DeliveryCheck: Checker {
             author: sender.user, to: people[stream.to].user, key: sender.streamKey, number: message.number)
         let hasExpired =
             message.content == .expired && expiry.mayHaveExpired(from: sibling, to: stream.to, number: message.number)
-            || header.kind == .expired && hasMissed(message, on: device)
+            || header.kind == .expired && header.origin == origin && hasMissed(message, on: device)
         guard message.number <= stream.written,
             hasExpired
                 || header.origin == origin
@@ -75,6 +75,13 @@ package struct DeliveryCheck: Checker {
                 || people.isNotifiedOfMissing(message, on: device)
         else { return reject(.order, "\(name) has stored copies up to \(stored ?? 0) and got \(message.number)") }
         return true
+    }
+
+    /// The ack of its notice must not give a message its second tick.
+    private func isLostEnd(_ message: ServerFrame.Message, from sender: Int, on device: Int) -> Bool {
+        let account: Int = people.first(of: device)
+        return people.everyDevice(of: account).contains { message.number <= people[$0].watermarks[message.key] ?? 0 }
+            && (hasMissed(message, on: device) || durability.mayBeLost([message.number], from: sender, to: account))
     }
 
     private func hasMissed(_ message: ServerFrame.Message, on device: Int) -> Bool {

@@ -77,9 +77,10 @@ import Testing
         append(1...8, on: key)
         store(8, by: phone, on: key)
         _ = confirm()
-        #expect(mailbox.streams[key]?.lostEnd(for: tablet, isCopy: false) == nil)
         _ = mailbox.acknowledge(key, from: sender, by: .deleted, upTo: 8, freed: &freed)
-        #expect(mailbox.streams[key]?.lostEnd(for: tablet, isCopy: false) == LostNumbers(from: 1, upTo: 8))
+        #expect(
+            mailbox.streams[key].flatMap { LostEnd(of: $0, key, for: tablet, receipts: ReceiptTable()) }?.numbers
+                == LostNumbers(from: 1, upTo: 8))
         #expect(mailbox.backlog(of: tablet).map(\.key) == [key] && mailbox.backlog(of: phone).isEmpty)
     }
 

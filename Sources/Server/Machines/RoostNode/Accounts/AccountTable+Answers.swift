@@ -119,32 +119,25 @@ extension AccountTable {
                 if bytes > Limits.batchBytesMax, !wanted.isEmpty { break }
                 wanted.append(message)
             }
-            if wanted.isEmpty, let device = fetch.device,
-                let end = stream.lostEnd(for: device, isCopy: fetch.key.isCopy), end.upTo >= fetch.from
-            {
-                answer.messages = [notice(of: end, fetch)]
-            }
+            if wanted.isEmpty, let notice = noticeOfLostEnd(of: stream, fetch) { answer.messages = [notice] }
         }
         return (answer, wanted)
     }
 
-    /// Stands in for the last message of a lost end. It is never stored, and the gateway gives it a time.
-    private func notice(of end: LostNumbers, _ fetch: ReplicaRequest.Fetch) -> GatewayReply.Fetched.Message {
-        var header: MessageHeader = MessageHeader(kind: .expired)
-        if fetch.key.isCopy, let index = index(of: fetch.user) {
-            // The recipient was in the body. Only a receipt for the original still names it.
-            let original: ReceiptTable.Key? = self[index].mailbox.receipts.entries.keys.first {
-                StreamKey.copy(of: $0.stream.device, to: $0.reader, stream: $0.stream.stream) == fetch.key
-            }
-            let unknown: StreamKey = StreamKey(
-                device: fetch.key.device, stream: StreamID(fetch.key.stream.rawValue >> 1))
-            header.origin = MessageOrigin(
-                author: fetch.user, to: original?.reader ?? fetch.user, key: original?.stream ?? unknown,
-                number: end.upTo)
+    /// Stands in for the last lost message. It is never stored, and the gateway gives it a time.
+    private func noticeOfLostEnd(
+        of stream: InboundStream, _ fetch: ReplicaRequest.Fetch
+    ) -> GatewayReply.Fetched.Message? {
+        guard let device = fetch.device, let index = index(of: fetch.user),
+            let end = LostEnd(of: stream, fetch.key, for: device, receipts: self[index].mailbox.receipts),
+            end.numbers.upTo >= fetch.from
+        else { return nil }
+        let origin: MessageOrigin? = end.original.map {
+            MessageOrigin(author: fetch.user, to: $0.reader, key: $0.stream, number: end.numbers.upTo)
         }
         return .init(
-            number: end.upTo, lostFrom: end.from < end.upTo ? end.from : 0, sentAt: 0,
-            body: MessageContent(header, body: []).bytes)
+            number: end.numbers.upTo, lostFrom: max(end.numbers.from, fetch.from), sentAt: 0,
+            body: MessageContent(MessageHeader(kind: .expired, origin: origin), body: []).bytes)
     }
 
     /// Completes that answer with the bodies read from the log, leaving out unreadable ones.

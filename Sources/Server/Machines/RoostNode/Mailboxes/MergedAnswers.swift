@@ -19,6 +19,8 @@ extension [GatewayReply.Kind] {
             merged.watermark = Swift.max(merged.watermark, answer.watermark)
             merged.sender = merged.sender ?? answer.sender
             merged.isDamaged = merged.isDamaged || answer.isDamaged
+            // The notice of a lost end has no time. It gives way to the message itself.
+            merged.messages.removeAll { old in old.sentAt == 0 && answer.messages.contains { $0.number == old.number } }
             let known = Set(merged.messages.map(\.number))
             merged.messages += answer.messages.filter { !known.contains($0.number) }
         }

@@ -36,6 +36,8 @@ struct SecondDeviceLossTests {
             for node in 0..<nodes { cluster.setCut(false, node) }
             cluster.wait(milliseconds: 30_000)
             cluster.link()
+            cluster.setCache(CachePolicy(accountsMax: 0, idleTime: .milliseconds(100)))
+            cluster.wait(milliseconds: 8000)
             self.cluster = cluster
         }
 
@@ -59,7 +61,7 @@ struct SecondDeviceLossTests {
         var world = try World(nodes: nodes, stored: stored)
         let notices = world.drain(world.bob, 4).dropFirst()
         #expect(notices.map(\.number) == (stored > 1 ? [stored] : []))
-        #expect(notices.allSatisfy { $0.content == .expired && $0.lostFrom == (stored > 2 ? 2 : 0) && $0.sentAt > 0 })
+        #expect(notices.allSatisfy { $0.content == .expired && $0.lostFrom == 2 && $0.sentAt > 0 })
         let later = world.drain(world.bob, 4) + world.drain(world.bob, 3)
         #expect(later.isEmpty)
     }
