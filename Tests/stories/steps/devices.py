@@ -2,14 +2,17 @@
 
 import json
 
+from operators.restoring.case import admin
+
 from ..model import password
-from ..step import Step
+from ..step import Declined, Step
+from .restoring import require
 
 
-def log_in_anew(world, name):
+def log_in_anew(world, name, secret=None):
     """Returns a new device, and the command that links it."""
     account, device = world.model.holder(name), world.new_device(name)
-    device.start(account.home, "--password", account.password)
+    device.start(account.home, "--password", secret or account.password)
     return device, device.terminal.see(r"(/add-device .*)\n")[1]
 
 
@@ -74,8 +77,11 @@ class NewIdentity(Step):
 
     def perform(self, world):
         lose_all(world, self.name)
-        device, _ = log_in_anew(world, self.name)
-        device.ask("/new-identity", world.model.holder(self.name).password, answer="you have a new identity")
+        self.begin(world, world.model.holder(self.name).password)
+
+    def begin(self, world, secret):
+        device, _ = log_in_anew(world, self.name, secret)
+        device.ask("/new-identity", secret, answer="you have a new identity")
 
     def note(self, model):
         account = model.holder(self.name)
@@ -165,15 +171,54 @@ class ChangePassword(Step):
 
 
 class ResetPassword(ChangePassword):
+    command = ("reset-password",)
+
     def perform(self, world):
         site = world.home(self.name)
-        code = json.loads(site.attempt("user", "reset-password", self.name, "--json", code=0).stdout)["code"]
+        code = json.loads(site.attempt("user", *self.command, self.name, "--json", code=0).stdout)["code"]
         world.route(site, "POST /v1/password-reset", {"code": code, "password": password(world.model.now)}).ok()
         world.keep(code)
 
     def note(self, model):
         super().note(model)
         model.holder(self.name).grants["reset link", model.now] = False
+
+
+class TakeBack(ResetPassword):
+    """The owner then begins a new identity."""
+
+    command = ("take-back", "--yes")
+    works_in_a_cut = False
+
+    def perform(self, world):
+        require(world, "user", "take-back")
+        if any(admin(site.node, "upgrade")["clusterVersion"] < 10 for site in world.serving()):
+            raise Declined
+        lose_all(world, self.name)
+        super().perform(world)
+        NewIdentity(self.name).begin(world, password(world.model.now))
+
+    def note(self, model):
+        super().note(model)
+        NewIdentity(self.name).note(model)
+
+
+class LogOut(ChangePassword):
+    """An operator ends the login of the person's program."""
+
+    needs = ("renew_token",)
+
+    def allowed(self, model):
+        return model.is_active(self.name) and model.holder(self.name).open("token")
+
+    def perform(self, world):
+        require(world, "user", "log-out")
+        site, token = world.home(self.name), world.result(world.model.holder(self.name), "token")
+        devices = world.route(site, "GET /v1/devices", token=token).ok().json()["devices"]
+        site.operate("user", "log-out", self.name, next(each["device"] for each in devices if each.get("current")))
+
+    def note(self, model):
+        model.holder(self.name).end("token")
 
 
 class RenewToken(ChangePassword):

@@ -157,7 +157,9 @@ def test_users_are_managed_and_their_names_stay_text(world, anna, first):
     check(anna)
     anna.page.fill("[type=search]", "ONERROR")
     same(anna.find(".row .name").all_inner_texts(), ["mallory"])
-    steps = {"Disable": "disabled", "Enable": "active", "Make a password link": "active", "Delete": "deleted"}
+    steps = {
+        "Disable": "disabled", "Take back": "disabled", "Enable": "active", "Make a password link": "active",
+        "Delete": "deleted"}
     for deed, result in steps.items():
         anna.click("#user-mallory")
         anna.see("dialog dd", MARKUP)
@@ -168,10 +170,16 @@ def test_users_are_managed_and_their_names_stay_text(world, anna, first):
             anna.see("dialog [role=alert]", "type mallory")
             anna.page.fill("#typed-name", "mallory")
         confirm(anna, deed)
-        if "link" in deed:
+        if deed in ("Take back", "Make a password link"):
             take_link(anna)
         same(state(first, "user?user=mallory")["state"], result)
     same({entry["by"] for entry in state(first, "audit")["entries"] if "mallory" in entry["details"]}, {MARKUP})
+    nodes.register(first, "robbed")
+    anna.page.reload()
+    anna.click("#user-robbed")
+    anna.push("Log a device out…")
+    confirm(anna, "Log a device out")
+    same(state(first, "user?user=robbed")["devices"], [])
 
 
 def test_a_report_is_read_and_closed(world, anna, first, port):

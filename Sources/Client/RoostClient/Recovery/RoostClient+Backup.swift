@@ -80,7 +80,10 @@ extension RoostClient {
         let (own, code, before) = (try ownDevice(), String(party.device), try backupState())
         let listing: BackupListing = try await backupListing()
         guard let prekey = listing.prekey ?? (before.code == code ? before.prekey : nil) else {
-            throw Failure.invalid(reason: "the server lacks the key of your recovery code: make a new code")
+            throw Failure.invalid(
+                reason:
+                    "no backup is saved, because the server has ended your recovery code or lacks its key: make a new code"
+            )
         }
         if listing.prekey == nil { try await publish(prekey: Array(prekey), ofCode: party.device) }
         let time: Int64 = try read { try $0.nodeTime }

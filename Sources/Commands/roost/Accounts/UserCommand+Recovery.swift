@@ -9,24 +9,12 @@ extension UserCommand {
             discussion: "The old password works until the link is used. The link gives no keys and no messages.",
             aliases: ["password"])
 
-        private struct Answer: Codable {
-            let user: String
-            let link: String
-            let code: String
-            let expiresAtMs: WallTime
-        }
-
         @OptionGroup var user: UserOptions
         @Option(help: "How long the link works, up to 30d.")
         var expires = "1d"
 
         func run() async throws {
-            let answer: Answer = try await user.node.post(
-                "/admin/v1/users/\(user.name)/reset", ["lifetimeS": try Self.seconds(expires)], as: Answer.self)
-            if user.json { return try printJSON(answer) }
-            print("Send this link only to \(answer.user). It works once, until \(answer.expiresAtMs.utcText).")
-            LinkDisplay.show(answer.link)
-            print("It opens in a browser, or with: roost new-password LINK")
+            try await ResetLink.make("reset", for: user, seconds: try Self.seconds(expires)).show(asJSON: user.json)
         }
 
         /// Reads the option `--expires`.

@@ -45,6 +45,8 @@ struct UserOptions: ParsableArguments {
         }
         print("  contacts  \(user.contacts), and \(user.blocked) blocked")
         print("  mailbox   on \(user.owners.joined(separator: ", "))")
+        if user.isTakenBack == true { print("  password  none: the account is taken back, and waits for its owner") }
+        if let code = user.recoveryCode { print("  recovery  code is \(code)") }
         for device in user.devices {
             let added = device.addedAtMs.utcText
             print("  device    \(device.device)  since \(added)\(device.name.isEmpty ? "" : "  \(device.name)")")

@@ -4,10 +4,10 @@ import RoostOperator
 /// `roost user`
 struct UserCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "user", abstract: "List, create, import, move, disable and delete accounts, and reset passwords.",
+        commandName: "user", abstract: "List, create, import, move, disable, take back and delete accounts.",
         subcommands: [
             List.self, Add.self, Show.self, ResetPassword.self, Disable.self, Enable.self, Delete.self, Release.self,
-            Import.self, Export.self, Move.self,
+            Import.self, Export.self, Move.self, LogOut.self, TakeBack.self,
         ])
 
     /// `roost user add`

@@ -59,7 +59,7 @@ package struct AccountResources: ClientFeature {
     package init(admission: Admission, signOn: SignOn? = nil) {
         (self.admission, access) = (admission, admission.access)
         passwords = PasswordCheck(
-            passwords: admission.random, limits: admission.access.limits,
+            passwords: admission.random, access: admission.access,
             signOn: signOn.map { SignOnAccess(settings: $0, accounts: admission.access) })
         linked = LinkedDevices(keys: KeyAccess(registers: admission.registers), passwords: passwords)
     }
@@ -146,12 +146,14 @@ package struct AccountResources: ClientFeature {
     }
 
     /// Adds a device, or renews the token of an existing one. If there are too many, the error lists them.
+    /// `account` has the password that was checked: a login that waits for its hash must not outlast that password.
     func add(_ device: Account.Device, to account: Account, inPlaceOf replaced: DeviceID?) async throws(Denial) {
         var change = AccountChange.putDevice(device)
         if let replaced { change = .replaceDevice(replaced, with: device) }
         do throws(Denial) {
-            try await access.change(account.name, change)
+            try await access.change(account.name, .provided(password: account.password, change))
         } catch {
+            if error == .changedMeanwhile { throw .wrongCredentials }
             guard error.code == .tooManyDevices else { throw error }
             throw .tooManyDevices(listing: account.devices)
         }

@@ -4,9 +4,11 @@ import RoostTransport
 /// Checks and hashes passwords within the rate limits.
 struct PasswordCheck: Sendable {
     let passwords: any PasswordService
-    let limits: RequestLimits
+    let access: AccountAccess
     /// With single sign-on, a ticket can stand for the password.
     var signOn: SignOnAccess?
+
+    var limits: RequestLimits { access.limits }
 
     /// Throws unless the password or ticket lets a device log in to the account.
     func logIn(_ text: String, to account: Account?, counting key: LimitKey, client: LimitKey) async throws(Denial) {
@@ -45,10 +47,14 @@ struct PasswordCheck: Sendable {
     func confirm(_ password: String?, of caller: AccountAccess.Caller) async throws(Denial) {
         guard let password else { throw .passwordNeeded }
         if let signOn, let ticket = SignOnTicket(password) {
-            return try await signOn.check(ticket, for: caller.account, mustBeFresh: true)
+            try await signOn.check(ticket, for: caller.account, mustBeFresh: true)
+        } else {
+            let key = LimitKey.device(caller.name, caller.device)
+            try await check(password, caller.account.password, counting: key, client: key)
         }
-        let key = LimitKey.device(caller.name, caller.device)
-        try await check(password, caller.account.password, counting: key, client: key)
+        guard try await access.renewed(caller).account.password == caller.account.password else {
+            throw .changedMeanwhile
+        }
     }
 }
 

@@ -8,5 +8,13 @@ extension PasswordRecord {
         PasswordRecord(costLog2: 4, blockSize: 8, parallelism: 1, salt: salt, hash: unsetHash)
     }
 
+    /// The same for an account that an operator has taken back. Only its cost tells it from the others.
+    static func takenBack(salt: [UInt8]) -> PasswordRecord {
+        PasswordRecord(costLog2: 5, blockSize: 8, parallelism: 1, salt: salt, hash: unsetHash)
+    }
+
+    /// Whether only a reset link opens the account.
+    package var isTakenBack: Bool { self == .takenBack(salt: salt) }
+
     package var isUnset: Bool { hash == PasswordRecord.unsetHash }
 }

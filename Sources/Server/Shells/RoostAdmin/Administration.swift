@@ -51,6 +51,7 @@ package struct Administration {
             AdmissionAdminResources(
                 admission: admission, members: KnownReleases(control: control), directory: accounts.directory,
                 lost: lostAccounts, forgetAbroad: regions.forgetAbroad),
+            ResetLinkResources(admission: admission, control: control),
             RingResources(control: control),
             UpgradeResources(control: control),
             DrainResources(drain: drain, control: control),

@@ -6,24 +6,43 @@ import { facts, load, showLink } from "../parts.js";
 import { capital, moment, number } from "../units.js";
 
 /** @typedef {{ user: string, state: string, displayName: string, email?: string, mobile?: string }} User */
+/** @typedef {{ device: string, name: string, addedAtMs: number }} Device */
 /** @typedef {(next?: User) => void} Changed Gets nothing when the name is free again. */
 
-/** @param {string} user @param {Changed} changed */
-function deeds(user, changed) {
+/** @param {Device} device */
+const nameOf = ({ name, addedAtMs }) => `${name || "without a name"}, since ${moment(addedAtMs, Date.now())}`;
+
+/** @param {string} user @param {Device[]} devices @param {Changed} changed */
+function deeds(user, devices, changed) {
     const path = `users/${encodeURIComponent(user)}`;
     const change = async (/** @type {string} */ action) => {
         const next = await post("user", { user, action });
         changed(next);
         toast(`${user} is ${next.state}.`);
     };
+    const makeLink = async (/** @type {string} */ deed) => {
+        const { link, expiresAtMs } = await post(`${path}/${deed}`);
+        showLink(`The link for ${user}`, `It works once, until ${moment(expiresAtMs, Date.now())}.`, link);
+    };
+    const chosen = make("select", { id: "chosen-device" },
+        devices.map((device) => make("option", { value: device.device }, nameOf(device))));
     const typed = make("input", { id: "typed-name", autocomplete: "off", autocapitalize: "none" });
     return [{
         states: ["active"], deed: "Make a password link",
         text: "The link sets a new password. The old one works until then. It gives no keys and no messages.",
+        save: () => makeLink("reset"),
+    }, {
+        states: devices.length > 0 ? ["active", "disabled"] : [], deed: "Log a device out", isBad: true,
+        text: "Whoever has the password or the recovery code can log in again.",
+        check: field("Device", chosen),
         save: async () => {
-            const { link, expiresAtMs } = await post(`${path}/reset`);
-            showLink(`The link for ${user}`, `It works once, until ${moment(expiresAtMs, Date.now())}.`, link);
+            changed(await post(`${path}/devices/${chosen.value}/log-out`));
+            toast("The device is logged out.");
         },
+    }, {
+        states: ["active", "disabled"], deed: "Take back", isBad: true, save: () => makeLink("take-back"),
+        text: "For a stolen account. All devices are logged out. The password, the recovery code and invitations end. "
+            + "You get a link for the owner, which works while the account is enabled.",
     }, {
         states: ["active"], deed: "Disable", isBad: true, save: () => change("disable"),
         text: "The person can no longer connect or log in. You can enable the account again.",
@@ -50,10 +69,10 @@ export function openUser(name, changed = () => {}) {
     const content = make("div", { class: "stack" });
     const dialog = openDialog(name, content);
     void load(content, async () => {
-        /** @type {User & { devices: { name: string }[], contacts: number }} */
+        /** @type {User & { devices: Device[], contacts: number }} */
         const { state, displayName, email, mobile, devices, contacts } =
             await get(`user?user=${encodeURIComponent(name)}`);
-        const possible = deeds(name, changed).filter(({ states }) => states.includes(state));
+        const possible = deeds(name, devices, changed).filter(({ states }) => states.includes(state));
         const rows = possible.map(({ text, check, ...form }) => {
             const act = () => {
                 dialog.close();
@@ -64,7 +83,7 @@ export function openUser(name, changed = () => {}) {
         });
         const known = [
             ["State", capital(state)], ["Full name", displayName], ["E-mail", email], ["Mobile", mobile],
-            ["Contacts", number(contacts)], ...devices.map((device) => ["Device", device.name || "without a name"]),
+            ["Contacts", number(contacts)], ...devices.map((device) => ["Device", nameOf(device)]),
         ];
         return [
             facts(known.filter(([, value]) => value).map(([title, value]) => [title, make("bdi", {}, value)])),

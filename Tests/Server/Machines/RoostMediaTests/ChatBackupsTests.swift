@@ -21,6 +21,13 @@ struct ChatBackupsTests {
         #expect(all.bytes == 1024 && all.contains(file(0)))
     }
 
+    @Test func aProtectedBackupGivesWayToNoOther() throws {
+        var all = try ChatBackups(stored: [])
+        let devices: [DeviceID] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 8]
+        let refused = devices.filter { !all.select($0, code: $0, listed: [$0], keepsOthers: true) }
+        #expect(refused == [9] && all.backups.map(\.device) == Array(devices.prefix(8)))
+    }
+
     @Test func aBackupKeepsAFileBeyondItsUploadUntilItIsReleased() throws {
         let (alice, start) = (try #require(UserName("alice")), WallTime(clamping: 1000))
         let upload = StoredFile.Hold(account: alice, since: start, until: start + .days(30))

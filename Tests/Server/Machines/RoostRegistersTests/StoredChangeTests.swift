@@ -32,6 +32,7 @@ import Testing
     static let changes: [AccountChange] = [
         .putDevice(device(2)), .renameDevice(1, "telephone"), .removeDevice(1),
         .setPassword(from: password(1), to: password(2), keepingOnly: 1), .setDisabled(true), .close,
+        .takeBack(password(2)), .provided(password: password(1), .putDevice(device(2))),
     ]
 
     @Test(arguments: changes)
@@ -50,6 +51,12 @@ import Testing
     func `an account that does not exist cannot be changed`(change: AccountChange) throws {
         #expect(change.apply(to: []) == .refuse(reason: AccountChange.Refusal.unknown.rawValue))
         #expect(change.apply(to: [1, 2, 3]) == .refuse(reason: AccountChange.Refusal.unreadable.rawValue))
+    }
+
+    @Test func `a login does not outlast its password`() throws {
+        let login = AccountChange.provided(password: Self.password(2), .putDevice(Self.device(2)))
+        #expect(
+            login.apply(to: try alice().encode()) == .refuse(reason: AccountChange.Refusal.passwordChanged.rawValue))
     }
 
     @Test func `an inactive account only accepts changes that end it`() throws {

@@ -24,7 +24,7 @@ public struct ChatBackups: Equatable, Sendable {
 
     /// The one that has changed last is at the end.
     public private(set) var backups: [Backup] = []
-    /// Until this time, the password cannot end the recovery code.
+    /// Until this time, the password cannot end the recovery code, and no device drops the backup of another.
     public var protectedUntil: WallTime = 0
     private var kibibytes: [[UInt8]: Int] = [:]
 
@@ -40,15 +40,21 @@ public struct ChatBackups: Equatable, Sendable {
     private static func short(_ id: [UInt8]) -> [UInt8] { Array(id.prefix(shortIDBytes)) }
 
     /// Makes the backup of a device the last one, which the other changes concern. That of a device which is no longer
-    /// `listed` goes if its code was replaced, or if its place is needed.
-    public mutating func select(_ device: DeviceID, code: DeviceID, listed: [DeviceID]) {
+    /// `listed` goes if its code was replaced, or if its place is needed. With `keepsOthers` none goes, and the result
+    /// says whether there was a place.
+    @discardableResult
+    public mutating func select(_ device: DeviceID, code: DeviceID, listed: [DeviceID], keepsOthers: Bool = false)
+        -> Bool
+    {
         let own: Backup = backups.first { $0.device == device } ?? Backup(device: device, code: code)
-        backups.removeAll { $0.device == device || $0.code != code && !listed.contains($0.device) }
+        backups.removeAll { $0.device == device || !keepsOthers && $0.code != code && !listed.contains($0.device) }
         if backups.count >= ChatBackups.backupsMax {
+            if keepsOthers { return false }
             backups.remove(at: backups.firstIndex { !listed.contains($0.device) } ?? 0)
         }
         backups.append(own)
         forgetUnused()
+        return true
     }
 
     /// Adds a file to the last backup, if there is room. Attachments leave a fifth of it to the messages.

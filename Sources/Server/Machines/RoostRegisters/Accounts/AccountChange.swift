@@ -18,6 +18,12 @@ public enum AccountChange: RegisterChange, Equatable, Sendable {
     /// Change the password, provided that it is still the one that was checked. If a device is given, remove all
     /// others.
     case setPassword(from: PasswordRecord, to: PasswordRecord, keepingOnly: DeviceID?)
+    /// Apply a change, provided that the password is still the one that was checked.
+    indirect case provided(password: PasswordRecord, AccountChange)
+    /// An operator removes a device.
+    case logOut(DeviceID)
+    /// An operator removes all devices, and replaces the password.
+    case takeBack(PasswordRecord)
     /// Edit the profile.
     case edit(ProfileEdit)
     /// Begin to claim a handle.
@@ -82,7 +88,7 @@ public enum AccountChange: RegisterChange, Equatable, Sendable {
         case .putDevice(let device): return account.put(device) ? nil : .tooManyDevices
         case .replaceDevice(let old, let device): return account.replace(old, with: device) ? nil : .unknownDevice
         case .renameDevice(let device, let name): return account.rename(device, to: name) ? nil : .unknownDevice
-        case .removeDevice(let device): return account.remove(device) ? nil : .unknownDevice
+        case .removeDevice(let device), .logOut(let device): return account.remove(device) ? nil : .unknownDevice
         case .visit(let device, let now, let idleDays, let rewoundAt):
             account.renewVisits(at: rewoundAt)
             account.visit(by: device, wallTime: now, idleDays: idleDays)
@@ -90,6 +96,12 @@ public enum AccountChange: RegisterChange, Equatable, Sendable {
             guard account.password == old || account.password == new else { return .passwordChanged }
             account.password = new
             if let device { account.removeDevices(except: device) }
+        case .provided(let password, let inner):
+            return account.password == password ? inner.change(&account) : .passwordChanged
+        case .takeBack(let password):
+            guard account.state == .active || account.state == .disabled else { return .unknown }
+            account.password = password
+            for device in account.devices { _ = account.remove(device.id) }
         case .edit(let edit): edit.apply(to: &account.profile)
         case .beginClaim(let claim): account.begin(claim)
         case .confirmClaim(let claim): return account.confirm(claim) ? nil : .claimGone
@@ -104,11 +116,11 @@ public enum AccountChange: RegisterChange, Equatable, Sendable {
     /// Whether the change also applies to accounts that are disabled or being deleted.
     private var isForAnyState: Bool {
         switch self {
-        case .setDisabled, .close, .delete: true
+        case .setDisabled, .logOut, .takeBack, .close, .delete: true
         // A claim from before the account was disabled must still be completed or dropped.
         case .confirmClaim, .dropClaim: true
         case .create, .putDevice, .replaceDevice, .renameDevice, .removeDevice, .visit, .setPassword, .edit,
-            .beginClaim:
+            .beginClaim, .provided:
             false
         }
     }

@@ -34,6 +34,14 @@ extension AccountAccess {
         return Caller(account: account, device: token.device)
     }
 
+    /// The caller with its present account. A slow body or a password's hash can outlast a login.
+    func renewed(_ caller: Caller) async throws(Denial) -> Caller {
+        guard let account = try await account(named: caller.name),
+            account.devices.contains(where: { $0.id == caller.device })
+        else { throw .unauthenticated }
+        return Caller(account: account, device: caller.device)
+    }
+
     /// The request's token, not checked yet.
     static func token(of request: Request) -> AccessToken? {
         UpgradeRequest.bearerToken(in: request.headers[.authorization]).flatMap { AccessToken($0) }

@@ -2,11 +2,13 @@ import RoostCore
 import RoostRegisters
 
 /// Reads and changes the public keys that users have published.
-struct KeyAccess: Sendable {
+package struct KeyAccess: Sendable {
     let registers: any RegisterService
 
+    package init(registers: any RegisterService) { self.registers = registers }
+
     /// The keys of a user; `nil` if there are none.
-    func keys(of name: UserName) async throws(Denial) -> PublishedKeys? {
+    package func keys(of name: UserName) async throws(Denial) -> PublishedKeys? {
         try keys(in: await registers.perform(.read(Address(name).part(PublishedKeys.part))))
     }
 

@@ -124,7 +124,7 @@ struct KeyResources: ClientFeature {
         let cost = (entries.count + KeyResources.entriesPerChange - 1) / KeyResources.entriesPerChange
         try await access.limits.counting(.chain, KeyResources.limitKey(caller), count: cost) {
             () async throws(Denial) in
-            try await append(entries, at: index, cost: cost, caller, password: body.password)
+            try await append(entries, at: index, cost: cost, access.renewed(caller), password: body.password)
         }
         return Response(status: .noContent)
     }

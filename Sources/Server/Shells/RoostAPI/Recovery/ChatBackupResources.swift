@@ -52,7 +52,7 @@ struct ChatBackupResources: ClientFeature {
         let own: Set<[UInt8]> = all.backups.first { $0.device == caller.device }?.files ?? []
         let regions: [ClusterID] = access.registers.otherRegions + [access.registers.ownRegion].compactMap(\.self)
         let listing = Listing(
-            prekey: try await keys.keys(of: caller.name)?.recoveryCode?.prekey.map { Data($0.bytes) },
+            prekey: try await keys.keys(of: caller.name)?.workingCode?.prekey.map { Data($0.bytes) },
             backups: all.backups.compactMap { backup in
                 backup.head.map { .init(device: String(backup.device), code: String(backup.code), head: "\($0)") }
             },
@@ -73,7 +73,7 @@ struct ChatBackupResources: ClientFeature {
         guard let published = try await keys.keys(of: caller.name), published.device(caller.device) != nil else {
             throw Denial.noKeys
         }
-        guard let code = published.recoveryCode?.id, code == DeviceID(body.code) else {
+        guard let code = published.workingCode?.id, code == DeviceID(body.code) else {
             throw Denial.changedMeanwhile
         }
         try access.limits.take(.change, .device(caller.name, caller.device), count: (files.count + removed.count) / 10)
@@ -83,9 +83,11 @@ struct ChatBackupResources: ClientFeature {
         let kept: [FileID] = try await keep(records, of: files, parts: parts.count, caller, code: code, listed: listed)
         if parts.allSatisfy(kept.contains) {
             let after: ChatBackups = try await access.registers.updateChatBackups(of: caller.name) { all in
-                all.select(caller.device, code: code, listed: listed)
+                let isProtected: Bool = ExpiryClock.now < all.protectedUntil
+                guard all.select(caller.device, code: code, listed: listed, keepsOthers: isProtected) else { return }
                 if let file = head.first { all.setHead(file, code: code) }
-                all.remove(removed + missing.map(\.bytes), backupsOf: dropped.filter { !listed.contains($0) })
+                all.remove(
+                    removed + missing.map(\.bytes), backupsOf: dropped.filter { !isProtected && !listed.contains($0) })
             }
             let unused: [FileID] = removed.compactMap { FileID($0) }.filter { !after.contains($0) }
             _ = try await unused.mapSideBySide { await release($0, of: caller.name) }
@@ -110,7 +112,8 @@ struct ChatBackupResources: ClientFeature {
         var foreignBytes: Int = 0
         func add(to all: inout ChatBackups) {
             (held, foreignBytes) = ([], 0)
-            all.select(caller.device, code: code, listed: listed)
+            let isProtected: Bool = ExpiryClock.now < all.protectedUntil
+            guard all.select(caller.device, code: code, listed: listed, keepsOthers: isProtected) else { return }
             for (index, file) in files.enumerated() {
                 guard var record = records[index] else { continue }
                 let isCounted: Bool = all.contains(file) || record.isUpload(of: user, at: now)

@@ -1,6 +1,7 @@
 import HTTPTypes
 import Hummingbird
 import RoostCore
+import RoostMedia
 import RoostRegisters
 import RoostTransport
 
@@ -21,7 +22,7 @@ struct PasswordResets: ClientFeature {
 
     func use(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let body = try await RequestBody.decode(Reset.self, request, context)
-        let account: Account = try await accounts.admission.account(ofResetCode: body.code)
+        var account: Account = try await accounts.admission.account(ofResetCode: body.code)
         guard let text = body.password else { return try .uncached(["user": account.name.text], request, context) }
         let password = try Password(new: text)
         let deviceName = try AccountResources.deviceName(body.deviceName)
@@ -36,11 +37,18 @@ struct PasswordResets: ClientFeature {
             }
         }
         let record = try await accounts.admission.random.newRecord(of: password, client: .account(account.name))
+        let protection: WallTime = try await accounts.access.registers.chatBackups(of: account.name).protectedUntil
+        // Again, because a thief's request may have been on its way at the first time.
+        if account.password.isTakenBack { try await TakeBack(accounts.admission).endCode(of: account.name) }
         do throws(Denial) {
-            try await accounts.access.change(
+            account = try await accounts.access.change(
                 account.name, .setPassword(from: account.password, to: record, keepingOnly: nil))
         } catch {
             throw error == .changedMeanwhile ? Denial.badResetLink : error
+        }
+        // The protected code may be a thief's. A later time comes from a device that has set yet another password.
+        try await accounts.access.registers.updateChatBackups(of: account.name) {
+            if $0.protectedUntil == protection { $0.protectedUntil = 0 }
         }
         guard body.session == true else { return try .uncached(["user": account.name.text], request, context) }
         let (token, device) = accounts.newToken(for: account.name, device: nil, called: deviceName)

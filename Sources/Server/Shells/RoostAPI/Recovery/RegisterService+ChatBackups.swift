@@ -51,5 +51,8 @@ extension RegisterService {
 
 extension PublishedKeys {
     /// The account's recovery code.
-    var recoveryCode: Device? { devices.first { $0.id.isRecoveryCode } }
+    package var recoveryCode: Device? { devices.first { $0.id.isRecoveryCode } }
+
+    /// The same, unless an operator has ended it.
+    var workingCode: Device? { recoveryCode.flatMap { $0.isEndedCode ? nil : $0 } }
 }

@@ -43,6 +43,7 @@ struct SignedPasswords: ClientFeature {
             let caller = try await access.caller(of: request, share: .device)
             guard caller.name == name, caller.device == id else { throw Denial.wrongCredentials }
         }
+        guard !account.password.isTakenBack else { throw Denial.codeEnded }
         // Somebody whom the provider no longer admits must not get in by a password.
         if let signOn = passwords.signOn, signOn.settings.isOnlyLogin || account.password.isUnset {
             throw Denial.passwordsOff
@@ -57,6 +58,16 @@ struct SignedPasswords: ClientFeature {
             throw Denial.wrongCredentials
         }
         guard account.state == .active else { throw Denial.accountDisabled }
+        if signer.isEndedCode {
+            // Clients come here before they open the backups. The owner gets through with the present password.
+            do throws(Denial) {
+                let tries: LimitKey = .login(name, from: context.clientAddress.limitKey)
+                try await passwords.check(text, account.password, counting: tries, client: client)
+            } catch {
+                throw error == .wrongCredentials ? Denial.codeEnded : error
+            }
+            return Response(status: .noContent)
+        }
         let record = try await passwords.passwords.newRecord(of: try Password(new: text), client: client)
         if published?.recoveryCode != nil {
             let end: WallTime = id.isRecoveryCode ? 0 : WallClock.now + SignedPasswords.protection

@@ -3,7 +3,7 @@ import RoostAPI
 import RoostCore
 import RoostTransport
 
-/// How operators let people in: the sign-up mode, new accounts, invitations, reset links, and giving a name out again.
+/// How operators let people in: the sign-up mode, new accounts, invitations, and giving a name out again.
 struct AdmissionAdminResources: AdminFeature {
     let admission: Admission
     let members: any MemberReleases
@@ -22,15 +22,10 @@ struct AdmissionAdminResources: AdminFeature {
         let formerContacts: Int
     }
 
-    private struct Terms: Decodable {
-        var lifetimeS: Int?
-    }
-
     func add(to router: Router<ResourceContext>) {
         let accounts = AccountResources(admission: admission)
         let invitations = InvitationResources(admission: admission, isForOperators: true)
         router.post("/admin/v1/users") { try await accounts.create($0, $1, isByOperator: true) }
-        router.post("/admin/v1/users/:name/reset", use: reset)
         router.get("/admin/v1/invitations", use: invitations.list)
         router.post("/admin/v1/invitations", use: invitations.create)
         router.post("/admin/v1/invitations/:id/revoke", use: invitations.revoke)
@@ -59,19 +54,6 @@ struct AdmissionAdminResources: AdminFeature {
         }
         try await admission.setPolicy(mode: mode, usersInvite: body.usersInvite)
         return try await read(request, context)
-    }
-
-    private func reset(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let name: UserName = try context.userName()
-        let terms = try await RoostAPI.RequestBody.decode(Terms.self, request, context, empty: Terms())
-        let end: UInt64 = try LinkSecret.end(after: terms.lifetimeS, daysDefault: 1, daysMax: Admission.resetDaysMax)
-        guard let account = try await admission.access.account(named: name), account.isPerson else {
-            throw Denial.unknownUser
-        }
-        guard account.state == .active else {
-            throw Denial(.forbidden, .accountDisabled, "the account is disabled: run roost user enable \(name)")
-        }
-        return try .uncached(try await admission.newResetLink(for: account, until: end), request, context)
     }
 
     private func release(_ request: Request, _ context: ResourceContext) async throws -> Response {

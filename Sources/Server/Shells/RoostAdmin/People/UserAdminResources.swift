@@ -21,6 +21,7 @@ struct UserAdminResources: AdminFeature {
             try await act(body.action, on: name)
             return try await user(name)
         }
+        router.post("/admin/v1/users/:name/devices/:device/log-out", use: logOut)
         router.answer(get: "/admin/v1/queue") { try await queue(of: try Self.name(in: $0)) }
     }
 
@@ -52,6 +53,8 @@ struct UserAdminResources: AdminFeature {
             throw Denial(.broken, "UNREADABLE", "the contacts of \(name) are damaged: \(error)")
         }
         var answer = UserAnswer(account, people, owners: try await control.place(of: Address(name)))
+        let keys: PublishedKeys? = try await KeyAccess(registers: registers).keys(of: name)
+        if account.isPerson { answer.recoveryCode = keys?.recoveryCode.map { $0.isEndedCode ? "ended" : "active" } }
         let own: Region? = await control.record()?.region
         answer.region = (try await control.foreignHome(of: Address(name)) ?? own)?.name
         return answer
@@ -73,6 +76,15 @@ struct UserAdminResources: AdminFeature {
                 throw error == .unknownUser ? UserAdminResources.unknownUser : .accountUnavailable
             }
         }
+    }
+
+    private func logOut(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let name: UserName = try context.userName()
+        guard let device = context.parameters.get("device").flatMap({ DeviceID($0) }) else {
+            throw Denial.badRequest("device must be a decimal number")
+        }
+        try await AccountAccess(registers: registers).change(name, .logOut(device))
+        return try .uncached(try await user(name), request, context)
     }
 
     // MARK: Queues

@@ -1,3 +1,4 @@
+import RoostAPI
 import RoostCore
 import RoostMessages
 import RoostServerCore
@@ -34,6 +35,10 @@ public struct UserAnswer: Codable, Equatable, Sendable {
     public var owners: [String]
     /// The name of the home region, if there are regions.
     public var region: String?
+    /// `active` or `ended`, if the account has a recovery code.
+    public var recoveryCode: String?
+    /// `true` from `roost user take-back` until its link is used; otherwise absent.
+    public var isTakenBack: Bool?
 
     init(_ account: Account, _ people: People, owners: [String]) {
         user = account.name.text
@@ -47,6 +52,7 @@ public struct UserAnswer: Codable, Equatable, Sendable {
         contacts = people.contacts.count
         blocked = people.blocked.count
         self.owners = owners
+        isTakenBack = account.isPerson && account.password.isTakenBack ? true : nil
     }
 }
 

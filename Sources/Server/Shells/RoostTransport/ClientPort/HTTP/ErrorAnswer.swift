@@ -137,6 +137,8 @@ public struct ErrorAnswer: Codable, Equatable, Sendable {
         case badResetLink = "BAD_RESET_LINK"
         /// A device has set the password lately, so the recovery code cannot be ended yet.
         case codeProtected = "CODE_PROTECTED"
+        /// An operator has ended the recovery code.
+        case codeEnded = "CODE_ENDED"
         /// 403: the server takes only single sign-on.
         case passwordsOff = "PASSWORDS_OFF"
         /// 401: the provider's login is refused or too old.

@@ -1,0 +1,150 @@
+"""A thief has alice's password, device or recovery code, and an operator helps her."""
+
+import concurrent.futures
+import contextlib
+import http.client
+import json
+import os
+import sqlite3
+import threading
+
+import pytest
+
+from harness import build
+from harness.http_client import request
+from harness.operating import finish
+from harness.waiting import PATIENCE, wait_for
+
+FIRST, THIEFS, LAST = "correct horse", "stolen horse", "battery staple"
+
+
+class Scene:
+    def __init__(self, node, folder):
+        self.node, self.folder = node, folder
+
+    def on(self, device, *words, password=FIRST, typed="", code=0):
+        variables = {**os.environ, "XDG_STATE_HOME": str(self.folder / device), "ROOST_PASSWORD": password}
+        user = "bob" if device == "bob" else "alice"
+        return finish(
+            build.ROOST, *words, "--user", user, "--node", self.node.url, env=variables, input=typed, code=code)
+
+    def operate(self, verb, *words, code=0):
+        result = finish(
+            build.ROOST, "user", verb, "alice", *words, "--json", "--data", self.node.folder / "data", input="",
+            code=code)
+        return result.stderr if code else json.loads(result.stdout)
+
+    def ask(self, line, body=None, token=None):
+        method, path = line.split()
+        return request(method, f"{self.node.url}/v1/{path}", body, token=token)
+
+    def log_in(self, password=FIRST):
+        return self.ask("POST sessions", {"name": "alice", "password": password})
+
+    def use(self, link):
+        return self.ask("POST password-reset", {"code": link["code"], "password": LAST})
+
+    def backups(self, password):
+        return self.ask("GET me/backup", token=self.log_in(password).json()["token"]).json()["backups"]
+
+
+@pytest.fixture
+def scene(start_cluster, tmp_path):
+    """Her phone has saved one message for `scene.code`."""
+    scene = Scene(start_cluster(1, ["--logins-per-minute", "0"], slots=8).nodes[0], tmp_path)
+    for device in "phone", "bob":
+        scene.on(device, "listen", "--count", 0, "--register")
+    scene.on("phone", "send", "bob", "hello")
+    scene.code = scene.on("phone", "recovery", "new").stdout
+    return scene
+
+
+def test_a_thief_keeps_nothing_and_the_owner_gets_her_chats(scene):
+    scene.on("thief", "recovery", "use", "--remove-others", password=THIEFS, typed=scene.code)
+    token, old_link = scene.log_in(THIEFS).json()["token"], scene.operate("reset-password")
+    invitation = {"code": scene.ask("POST invitations", {}, token).ok().json()["code"]}
+    assert "nothing was changed" in scene.operate("take-back", code=1)
+    assert scene.operate("disable")["recoveryCode"] == "active"
+    link = scene.operate("take-back", "--yes")
+    shown = scene.operate("enable")
+    assert (shown["devices"], shown["recoveryCode"], shown["isTakenBack"]) == ([], "ended", True)
+
+    def expect_locked_out():
+        assert scene.log_in(THIEFS).status == scene.ask("GET me", token=token).status == 401
+        assert "BAD_RESET_LINK" in scene.use(old_link).text
+        assert "BAD_INVITATION" in scene.ask("POST sign-up/invitation", invitation).text
+        refusal = scene.on("other", "recovery", "use", password=THIEFS, typed=scene.code, code=1)
+        assert "taken the account back" in refusal.stderr
+
+    expect_locked_out()
+    scene.use(link).ok()
+    expect_locked_out()
+    back = scene.on("new", "recovery", "use", password=LAST, typed=scene.code, code=1)
+    assert "Messages restored: 1." in back.stdout and "make a new code" in back.stderr
+    expect_locked_out()
+    code = scene.on("new", "recovery", "new", password=LAST).stdout
+    assert "Messages restored: 1." in scene.on("later", "recovery", "use", typed=code).stdout
+
+
+@pytest.mark.parametrize("words", [["reset-password"], ["take-back", "--yes"]], ids=lambda words: words[0])
+def test_a_link_lifts_the_protection_of_a_code(scene, words):
+    scene.on("phone", "recovery", "password", password=THIEFS)
+    scene.use(scene.operate(*words)).ok()
+    scene.ask("DELETE me", {"password": LAST}, scene.log_in(LAST).json()["token"]).ok()
+
+
+def test_a_stolen_device_drops_no_backup_while_the_code_is_protected(scene, person):
+    [backup] = scene.backups(FIRST)
+    scene.on("alice", "recovery", "use", typed=scene.code)
+    scene.on("alice", "recovery", "password", password=THIEFS)
+    [path] = scene.folder.glob("alice/roost/*/roost.sqlite")
+    with contextlib.closing(sqlite3.connect(path)) as database:
+        [[_, token]] = database.execute("SELECT * FROM setting WHERE name = 'token'")
+    stolen = person("alice", scene.node, registers=False)
+    stolen.prints("connected to")
+    stolen.enter(f"/remove-device {backup['device']}", THIEFS)
+    stolen.prints("is removed")
+    drop = "PATCH me/backup", {"code": backup["code"], "drop": [backup["device"]]}, json.loads(token)
+    scene.ask(*drop).ok()
+    assert backup in scene.backups(THIEFS)
+    scene.use(scene.operate("reset-password")).ok()
+    scene.ask(*drop).ok()
+    assert backup not in scene.backups(LAST)
+
+
+def test_a_login_on_its_way_does_not_outlast_the_password(scene):
+    tokens, is_over = [], threading.Event()
+
+    def renew(device):
+        while not is_over.is_set():
+            answer = scene.ask("POST sessions", {"name": "alice", "password": FIRST, "device": device})
+            tokens.append(answer.json().get("token"))
+
+    devices = [scene.log_in().json()["device"] for _ in range(3)]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        results = pool.map(renew, devices)
+        try:
+            wait_for("logins", lambda: any(tokens))
+            scene.use(scene.operate("take-back", "--yes")).ok()
+        finally:
+            is_over.set()
+    assert len(list(results)) == 3 and scene.operate("show")["devices"] == []
+
+
+def test_a_slow_request_does_not_outlast_its_login(scene):
+    login, body = scene.log_in().json(), json.dumps({"password": FIRST}).encode()
+    slow = http.client.HTTPConnection(scene.node.url.removeprefix("http://"), timeout=PATIENCE)
+    headers = {"Authorization": f"Bearer {login['token']}", "Content-Type": "application/json"}
+    slow.request("DELETE", "/v1/me", body[:1], {**headers, "Content-Length": len(body)})
+    assert len(scene.operate("log-out", login["device"])["devices"]) == 1
+    slow.send(body[1:])
+    assert slow.getresponse().status == 401 and scene.operate("show")["state"] == "active"
+    slow.close()
+    assert "device" in scene.operate("log-out", login["device"], code=1)
+
+
+def test_an_older_cluster_takes_nothing_back(start_cluster, tmp_path):
+    scene = Scene(start_cluster(1, ["--pretend-versions", "6,8"], slots=8).nodes[0], tmp_path)
+    scene.on("phone", "listen", "--count", 0, "--register")
+    assert "finalize" in scene.operate("take-back", "--yes", code=1)
+    scene.log_in().ok()
