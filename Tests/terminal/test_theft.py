@@ -79,7 +79,7 @@ def test_a_thief_keeps_nothing_and_the_owner_gets_her_chats(scene):
     expect_locked_out()
     scene.use(link).ok()
     expect_locked_out()
-    back = scene.on("new", "recovery", "use", password=LAST, typed=scene.code, code=1)
+    back = scene.on("new", "recovery", "use", password=LAST, typed=scene.code)
     assert "Messages restored: 1." in back.stdout and "make a new code" in back.stderr
     expect_locked_out()
     code = scene.on("new", "recovery", "new", password=LAST).stdout
@@ -109,7 +109,7 @@ def test_a_stolen_device_drops_no_backup_while_the_code_is_protected(scene, pers
     assert backup in scene.backups(THIEFS)
     scene.use(scene.operate("reset-password")).ok()
     scene.ask(*drop).ok()
-    assert backup not in scene.backups(LAST)
+    assert backup in scene.backups(LAST)
 
 
 def test_a_login_on_its_way_does_not_outlast_the_password(scene):
@@ -131,11 +131,12 @@ def test_a_login_on_its_way_does_not_outlast_the_password(scene):
     assert len(list(results)) == 3 and scene.operate("show")["devices"] == []
 
 
-def test_a_slow_request_does_not_outlast_its_login(scene):
+@pytest.mark.parametrize("line", ["DELETE /v1/me", "POST /v1/invitations"])
+def test_a_slow_request_does_not_outlast_its_login(scene, line):
     login, body = scene.log_in().json(), json.dumps({"password": FIRST}).encode()
     slow = http.client.HTTPConnection(scene.node.url.removeprefix("http://"), timeout=PATIENCE)
     headers = {"Authorization": f"Bearer {login['token']}", "Content-Type": "application/json"}
-    slow.request("DELETE", "/v1/me", body[:1], {**headers, "Content-Length": len(body)})
+    slow.request(*line.split(), body[:1], {**headers, "Content-Length": len(body)})
     assert len(scene.operate("log-out", login["device"])["devices"]) == 1
     slow.send(body[1:])
     assert slow.getresponse().status == 401 and scene.operate("show")["state"] == "active"

@@ -24,7 +24,8 @@ extension UserCommand {
             commandName: "take-back", abstract: "Lock a thief out of an account, and make a link for its owner.",
             discussion: """
                 Ends the password, all logins, the tie to single sign-on, the recovery code, reset links and \
-                invitations. Contacts, groups, waiting messages and the backups of chats stay.
+                invitations. Contacts and groups stay. The owner's code still opens the backups of chats. Without it, \
+                the owner needs a new identity, which cannot read the messages that wait.
                 """)
 
         @OptionGroup var user: UserOptions
@@ -36,6 +37,9 @@ extension UserCommand {
         func run() async throws {
             let seconds: UInt32 = try ResetPassword.seconds(expires)
             let before: UserAnswer = try await user.node.get("/admin/v1/user?user=\(user.name)", as: UserAnswer.self)
+            if before.recoveryCode == nil {
+                Output.warning("\(user.name) has no recovery code. A new identity cannot read the messages that wait.")
+            }
             if !yes { try user.confirm("Log out all devices of \(user.name), and end the password and the code?") }
             try await ResetLink.make("take-back", for: user, seconds: seconds).show(asJSON: user.json)
             if before.state == "disabled" { Output.warning("The link works after: roost user enable \(user.name)") }
@@ -46,6 +50,7 @@ extension UserCommand {
                   1. bring the chats back with the recovery code, or else begin a new identity;
                   2. make a new recovery code;
                   3. check the profile, the blocks, and the members and links of groups.
+                With single sign-on, the owner must open the link in a browser, and connect that login again there.
                 """)
         }
     }

@@ -110,7 +110,12 @@ struct RecoveryCommand: AsyncParsableCommand {
                 } catch let failure as RoostClient.Failure where failure == .backupDamaged {
                     throw ChatFailure("\(failure). To restore the rest, add --skip-damage")
                 }
-                try await client.backUp()
+                do {
+                    try await client.backUp()
+                } catch RoostClient.Failure.invalid(let reason) {
+                    // An operator may have ended the code. The account is back all the same.
+                    Output.warning(reason)
+                }
                 for device in try await client.devices() where !device.isCurrent {
                     print(
                         "Device \(device.id) is still logged in. If it is lost: /remove-device \(device.id) in the chat"

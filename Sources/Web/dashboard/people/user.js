@@ -40,9 +40,11 @@ function deeds(user, devices, changed) {
             toast("The device is logged out.");
         },
     }, {
-        states: ["active", "disabled"], deed: "Take back", isBad: true, save: () => makeLink("take-back"),
+        states: ["active", "disabled"], deed: "Take back", isBad: true,
+        save: () => makeLink("take-back").then(() => get(`user?user=${encodeURIComponent(user)}`)).then(changed),
         text: "For a stolen account. All devices are logged out. The password, the recovery code and invitations end. "
-            + "You get a link for the owner, which works while the account is enabled.",
+            + "You get a link for the owner, which works while the account is enabled. Without the code, the owner "
+            + "needs a new identity, which cannot read the messages that wait.",
     }, {
         states: ["active"], deed: "Disable", isBad: true, save: () => change("disable"),
         text: "The person can no longer connect or log in. You can enable the account again.",
@@ -69,8 +71,8 @@ export function openUser(name, changed = () => {}) {
     const content = make("div", { class: "stack" });
     const dialog = openDialog(name, content);
     void load(content, async () => {
-        /** @type {User & { devices: Device[], contacts: number }} */
-        const { state, displayName, email, mobile, devices, contacts } =
+        /** @type {User & { devices: Device[], contacts: number, recoveryCode?: string, isTakenBack?: boolean }} */
+        const { state, displayName, email, mobile, devices, contacts, recoveryCode, isTakenBack } =
             await get(`user?user=${encodeURIComponent(name)}`);
         const possible = deeds(name, devices, changed).filter(({ states }) => states.includes(state));
         const rows = possible.map(({ text, check, ...form }) => {
@@ -83,6 +85,7 @@ export function openUser(name, changed = () => {}) {
         });
         const known = [
             ["State", capital(state)], ["Full name", displayName], ["E-mail", email], ["Mobile", mobile],
+            ["Password", isTakenBack ? "None: taken back" : ""], ["Recovery code", capital(recoveryCode ?? "none")],
             ["Contacts", number(contacts)], ...devices.map((device) => ["Device", nameOf(device)]),
         ];
         return [

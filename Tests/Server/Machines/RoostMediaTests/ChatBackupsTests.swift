@@ -24,8 +24,14 @@ struct ChatBackupsTests {
     @Test func aProtectedBackupGivesWayToNoOther() throws {
         var all = try ChatBackups(stored: [])
         let devices: [DeviceID] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 8]
-        let refused = devices.filter { !all.select($0, code: $0, listed: [$0], keepsOthers: true) }
+        let refused = devices.filter { !all.select($0, code: 20, listed: [$0], keepsOthers: true) }
         #expect(refused == [9] && all.backups.map(\.device) == Array(devices.prefix(8)))
+        let now = WallTime(clamping: 1_800_000_000_000)
+        all.endProtection(at: now)
+        #expect(!all.keepsAll(at: now))
+        all.protectedUntil = now + .days(3)
+        all.endProtection(at: now)
+        #expect(all.protectedUntil < now && all.keepsAll(at: now + .days(2)) && !all.keepsAll(at: now + .days(3)))
     }
 
     @Test func aBackupKeepsAFileBeyondItsUploadUntilItIsReleased() throws {

@@ -24,7 +24,7 @@ public struct ChatBackups: Equatable, Sendable {
 
     /// The one that has changed last is at the end.
     public private(set) var backups: [Backup] = []
-    /// Until this time, the password cannot end the recovery code, and no device drops the backup of another.
+    /// Until this time, the password cannot end the recovery code.
     public var protectedUntil: WallTime = 0
     private var kibibytes: [[UInt8]: Int] = [:]
 
@@ -37,17 +37,24 @@ public struct ChatBackups: Equatable, Sendable {
     /// Whether a backup needs this file.
     public func contains(_ file: FileID) -> Bool { kibibytes[ChatBackups.short(file.bytes)] != nil }
 
+    /// Whether no device may drop another's backup. That outlasts the code's protection, because a stolen device is
+    /// still linked when the owner ends that.
+    public func keepsAll(at now: WallTime) -> Bool { protectedUntil > 0 && now < protectedUntil + .days(4) }
+
+    /// Ends the protection of the code, also for a node whose clock is hours behind.
+    public mutating func endProtection(at now: WallTime) { protectedUntil = min(protectedUntil, now - .days(1)) }
+
     private static func short(_ id: [UInt8]) -> [UInt8] { Array(id.prefix(shortIDBytes)) }
 
     /// Makes the backup of a device the last one, which the other changes concern. That of a device which is no longer
-    /// `listed` goes if its code was replaced, or if its place is needed. With `keepsOthers` none goes, and the result
-    /// says whether there was a place.
+    /// `listed` goes if its code was replaced, or if its place is needed. With `keepsOthers` none gives up its place,
+    /// and the result says whether there was one.
     @discardableResult
     public mutating func select(_ device: DeviceID, code: DeviceID, listed: [DeviceID], keepsOthers: Bool = false)
         -> Bool
     {
         let own: Backup = backups.first { $0.device == device } ?? Backup(device: device, code: code)
-        backups.removeAll { $0.device == device || !keepsOthers && $0.code != code && !listed.contains($0.device) }
+        backups.removeAll { $0.device == device || $0.code != code && !listed.contains($0.device) }
         if backups.count >= ChatBackups.backupsMax {
             if keepsOthers { return false }
             backups.remove(at: backups.firstIndex { !listed.contains($0.device) } ?? 0)

@@ -147,7 +147,7 @@ struct KeyResources: ClientFeature {
         guard next.devices.count(where: { $0.id.isRecoveryCode }) <= 1 else {
             throw .badKeys("a chain lists one recovery code: remove the old one first")
         }
-        // The signature of the recovery code counts as the password, which it can set anyway.
+        // The signature of the recovery code counts as the password: it can set one, or came with a new login.
         let needsPassword: Bool = entries.contains {
             $0.device.isRecoveryCode
                 || !$0.signer.isRecoveryCode && $0.device != caller.device && removed.contains($0.device)

@@ -83,7 +83,7 @@ struct ChatBackupResources: ClientFeature {
         let kept: [FileID] = try await keep(records, of: files, parts: parts.count, caller, code: code, listed: listed)
         if parts.allSatisfy(kept.contains) {
             let after: ChatBackups = try await access.registers.updateChatBackups(of: caller.name) { all in
-                let isProtected: Bool = ExpiryClock.now < all.protectedUntil
+                let isProtected: Bool = all.keepsAll(at: ExpiryClock.now)
                 guard all.select(caller.device, code: code, listed: listed, keepsOthers: isProtected) else { return }
                 if let file = head.first { all.setHead(file, code: code) }
                 all.remove(
@@ -112,7 +112,7 @@ struct ChatBackupResources: ClientFeature {
         var foreignBytes: Int = 0
         func add(to all: inout ChatBackups) {
             (held, foreignBytes) = ([], 0)
-            let isProtected: Bool = ExpiryClock.now < all.protectedUntil
+            let isProtected: Bool = all.keepsAll(at: ExpiryClock.now)
             guard all.select(caller.device, code: code, listed: listed, keepsOthers: isProtected) else { return }
             for (index, file) in files.enumerated() {
                 guard var record = records[index] else { continue }

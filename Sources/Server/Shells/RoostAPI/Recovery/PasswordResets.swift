@@ -48,7 +48,7 @@ struct PasswordResets: ClientFeature {
         }
         // The protected code may be a thief's. A later time comes from a device that has set yet another password.
         try await accounts.access.registers.updateChatBackups(of: account.name) {
-            if $0.protectedUntil == protection { $0.protectedUntil = 0 }
+            if $0.protectedUntil == protection { $0.endProtection(at: ExpiryClock.now) }
         }
         guard body.session == true else { return try .uncached(["user": account.name.text], request, context) }
         let (token, device) = accounts.newToken(for: account.name, device: nil, called: deviceName)

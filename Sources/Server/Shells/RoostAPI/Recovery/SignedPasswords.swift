@@ -70,8 +70,10 @@ struct SignedPasswords: ClientFeature {
         }
         let record = try await passwords.passwords.newRecord(of: try Password(new: text), client: client)
         if published?.recoveryCode != nil {
-            let end: WallTime = id.isRecoveryCode ? 0 : WallClock.now + SignedPasswords.protection
-            try await access.registers.updateChatBackups(of: name) { $0.protectedUntil = end }
+            try await access.registers.updateChatBackups(of: name) { all in
+                if id.isRecoveryCode { return all.endProtection(at: ExpiryClock.now) }
+                all.protectedUntil = WallClock.now + SignedPasswords.protection
+            }
         }
         try await access.change(name, .setPassword(from: account.password, to: record, keepingOnly: nil))
         return Response(status: .noContent)

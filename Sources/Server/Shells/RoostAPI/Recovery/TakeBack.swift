@@ -26,7 +26,9 @@ package struct TakeBack: Sendable {
     package func endInvitations(of name: UserName) async throws {
         for region in admission.registers.everywhere {
             let store: InvitationStore = InvitationStore(registers: region)
-            try await store.remove(try await store.all(of: name.text).map(\.id), of: name.text)
+            let ids: [String] = try await store.all(of: name.text).map(\.id)
+            for id in ids { try await Closings.requireMoved(Invitation.self, key: id, in: admission.registers) }
+            try await store.remove(ids, of: name.text)
         }
     }
 }

@@ -42,7 +42,8 @@ package struct InvitationResources: ClientFeature {
 
     /// `POST /v1/invitations`
     package func create(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let user: UserName? = try await caller(of: request)
+        let author: AccountAccess.Caller? = isForOperators ? nil : try await admission.access.caller(of: request)
+        let user: UserName? = author?.name
         let terms = try await RequestBody.decode(Terms.self, request, context, empty: Terms())
         let (mode, usersInvite) = try await admission.policy()
         if let user {
@@ -56,6 +57,8 @@ package struct InvitationResources: ClientFeature {
         let secret = LinkSecret(random: admission.random)
         let invitation: Invitation = try await invitation(terms, secret, by: user)
         try await store.add(invitation, id: secret.id)
+        // A take-back may have ended the others meanwhile. Then nobody learns the secret of this one.
+        if let author { _ = try await admission.access.renewed(author) }
         var answer = InvitationAnswer(invitation, id: secret.id)
         answer.code = secret.text
         answer.link = "\(admission.publicURL)/#invite=\(secret.text)"
