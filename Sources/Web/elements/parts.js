@@ -122,7 +122,7 @@ export function fileLabel(name) {
  * A field with its label and a sentence below.
  *
  * @param {string} label
- * @param {HTMLInputElement} input It must have an id.
+ * @param {HTMLElement} input It must have an id.
  * @param {string} [hint]
  */
 export function field(label, input, hint) {

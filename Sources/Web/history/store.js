@@ -200,7 +200,7 @@ export class Store {
         return entries.filter((entry) => entry.chat === chat);
     }
 
-    /** @param {Uint8Array<ArrayBuffer>} id @param {string | undefined} author @param {boolean} isGone */
+    /** @param {Uint8Array} id @param {string | undefined} author @param {boolean} isGone */
     async takeFileAnswer(id, author, isGone) {
         for (const entry of await result(this.#entries.index("file").getAll(id))) {
             if (entry.author !== author || entry.fileState !== "asked") continue;
