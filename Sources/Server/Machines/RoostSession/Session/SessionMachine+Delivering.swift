@@ -327,7 +327,8 @@ extension SessionMachine {
         var message = message
         let next = deliveries.values[index].released.next
         // Only the notice of a lost end names its own number.
-        message.lostFrom = message.number == next && message.lostFrom != next ? 0 : max(message.lostFrom, next)
+        let isLostItself: Bool = message.lostFrom == next && message.content.header.kind == .expired
+        message.lostFrom = message.number == next && !isLostItself ? 0 : max(message.lostFrom, next)
         deliveries.values[index].released = message.number
         // Lost messages use the window too until the client acknowledges a later one: acknowledgements count numbers.
         outstanding.add(messages: next.distance(to: message.number.next), bytes: message.content.bytes.count)
