@@ -14,6 +14,7 @@ from harness import build
 from harness.http_client import request
 from harness.operating import finish
 from harness.waiting import PATIENCE, wait_for
+from operators.restoring.case import admin
 
 FIRST, THIEFS, LAST = "correct horse", "stolen horse", "battery staple"
 
@@ -52,6 +53,7 @@ class Scene:
 def scene(start_cluster, tmp_path):
     """Her phone has saved one message for `scene.code`."""
     scene = Scene(start_cluster(1, ["--logins-per-minute", "0"], slots=8).nodes[0], tmp_path)
+    admin(scene.node, "sign-up", {"usersInvite": True})
     for device in "phone", "bob":
         scene.on(device, "listen", "--count", 0, "--register")
     scene.on("phone", "send", "bob", "hello")
@@ -59,7 +61,8 @@ def scene(start_cluster, tmp_path):
     return scene
 
 
-def test_a_thief_keeps_nothing_and_the_owner_gets_her_chats(scene):
+@pytest.mark.parametrize("device", ["new", "phone"])
+def test_a_thief_keeps_nothing_and_the_owner_gets_her_chats(scene, device):
     scene.on("thief", "recovery", "use", "--remove-others", password=THIEFS, typed=scene.code)
     token, old_link = scene.log_in(THIEFS).json()["token"], scene.operate("reset-password")
     invitation = {"code": scene.ask("POST invitations", {}, token).ok().json()["code"]}
@@ -79,10 +82,10 @@ def test_a_thief_keeps_nothing_and_the_owner_gets_her_chats(scene):
     expect_locked_out()
     scene.use(link).ok()
     expect_locked_out()
-    back = scene.on("new", "recovery", "use", password=LAST, typed=scene.code)
+    back = scene.on(device, "recovery", "use", password=LAST, typed=scene.code)
     assert "Messages restored: 1." in back.stdout and "make a new code" in back.stderr
     expect_locked_out()
-    code = scene.on("new", "recovery", "new", password=LAST).stdout
+    code = scene.on(device, "recovery", "new", password=LAST).stdout
     assert "Messages restored: 1." in scene.on("later", "recovery", "use", typed=code).stdout
 
 

@@ -178,6 +178,7 @@ def test_users_are_managed_and_their_names_stay_text(world, anna, first):
     anna.page.reload()
     anna.click("#user-robbed")
     anna.push("Log a device out…")
+    anna.page.select_option("#chosen-device", index=1)
     confirm(anna, "Log a device out")
     same(state(first, "user?user=robbed")["devices"], [])
 

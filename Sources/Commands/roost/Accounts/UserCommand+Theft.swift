@@ -37,6 +37,9 @@ extension UserCommand {
         func run() async throws {
             let seconds: UInt32 = try ResetPassword.seconds(expires)
             let before: UserAnswer = try await user.node.get("/admin/v1/user?user=\(user.name)", as: UserAnswer.self)
+            guard ["active", "disabled"].contains(before.state) else {
+                throw Refused("the account is deleted: run roost user release \(user.name), and add it again")
+            }
             if before.recoveryCode == nil {
                 Output.warning("\(user.name) has no recovery code. A new identity cannot read the messages that wait.")
             }
@@ -49,7 +52,8 @@ extension UserCommand {
                 With the new password, \(user.name) should then:
                   1. bring the chats back with the recovery code, or else begin a new identity;
                   2. make a new recovery code;
-                  3. check the profile, the blocks, and the members and links of groups.
+                  3. check the profile, the blocks, and the members and links of groups;
+                  4. tell the contacts: what the thief has received or written may not come back.
                 With single sign-on, the owner must open the link in a browser, and connect that login again there.
                 """)
         }

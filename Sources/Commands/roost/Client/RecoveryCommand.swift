@@ -112,9 +112,9 @@ struct RecoveryCommand: AsyncParsableCommand {
                 }
                 do {
                     try await client.backUp()
-                } catch RoostClient.Failure.invalid(let reason) {
+                } catch RoostClient.Failure.invalid, RoostClient.Failure.refused("CODE_INCOMPLETE", _) {
                     // An operator may have ended the code. The account is back all the same.
-                    Output.warning(reason)
+                    Output.warning("This device has saved no backup yet. Run: roost recovery new")
                 }
                 for device in try await client.devices() where !device.isCurrent {
                     print(

@@ -24,8 +24,8 @@ function deeds(user, devices, changed) {
         const { link, expiresAtMs } = await post(`${path}/${deed}`);
         showLink(`The link for ${user}`, `It works once, until ${moment(expiresAtMs, Date.now())}.`, link);
     };
-    const chosen = make("select", { id: "chosen-device" },
-        devices.map((device) => make("option", { value: device.device }, nameOf(device))));
+    const chosen = make("select", { id: "chosen-device" }, make("option", { value: "" }, "Choose one"),
+        devices.map((device) => make("option", { value: device.device }, `${nameOf(device)}: ${device.device}`)));
     const typed = make("input", { id: "typed-name", autocomplete: "off", autocapitalize: "none" });
     return [{
         states: ["active"], deed: "Make a password link",
@@ -36,6 +36,7 @@ function deeds(user, devices, changed) {
         text: "Whoever has the password or the recovery code can log in again.",
         check: field("Device", chosen),
         save: async () => {
+            if (!chosen.value) throw new AdminRefusal("choose a device");
             changed(await post(`${path}/devices/${chosen.value}/log-out`));
             toast("The device is logged out.");
         },

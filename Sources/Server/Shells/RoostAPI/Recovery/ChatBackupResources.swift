@@ -73,9 +73,10 @@ struct ChatBackupResources: ClientFeature {
         guard let published = try await keys.keys(of: caller.name), published.device(caller.device) != nil else {
             throw Denial.noKeys
         }
-        guard let code = published.workingCode?.id, code == DeviceID(body.code) else {
+        guard let code = published.recoveryCode?.id, code == DeviceID(body.code) else {
             throw Denial.changedMeanwhile
         }
+        guard published.workingCode != nil else { throw Denial.noBackupForEndedCode }
         try access.limits.take(.change, .device(caller.name, caller.device), count: (files.count + removed.count) / 10)
         let listed: [DeviceID] = published.devices.map(\.id)
         let records: [StoredFile?] = try await files.mapSideBySide { try await find($0) }
