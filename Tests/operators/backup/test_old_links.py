@@ -2,7 +2,7 @@
 
 import pytest
 
-from harness import nodes
+from harness import build, nodes
 from operators.damage.servers import admin, eventually
 from operators.restoring.case import ask
 
@@ -59,3 +59,10 @@ def test_a_restore_names_the_open_invitations_before_people_come_in(site):
     site.ask("reopen")
     site.wait_until_ready()
     assert ask(site.node, "POST /v1/sign-up/invitation", body={"code": revived["code"]}).status == 403
+
+
+def test_the_sample_of_an_account_that_was_taken_back_stays_locked(site):
+    site.target = [build.ROOT / "Tests/released/taken-back-1"]
+    site.restore()
+    shown = eventually(admin, site.node, "user?user=alice")
+    assert (shown["devices"], shown["recoveryCode"], shown["isTakenBack"]) == ([], "ended", True)
