@@ -75,3 +75,13 @@ extension RoostClient {
         public let isDamaged: Bool
     }
 }
+
+extension RoostClient.Failure {
+    static let codeWithoutKey: Self = .invalid(
+        reason: "your recovery code has ended or lacks its key: make a new code to save")
+
+    /// Whether no backup is saved until the person has replaced the recovery code.
+    package var needsNewCode: Bool {
+        if case .refused("CODE_INCOMPLETE", _) = self { true } else { self == .codeWithoutKey }
+    }
+}

@@ -80,7 +80,7 @@ extension RoostClient {
         let (own, code, before) = (try ownDevice(), String(party.device), try backupState())
         let listing: BackupListing = try await backupListing()
         guard let prekey = listing.prekey ?? (before.code == code ? before.prekey : nil) else {
-            throw Failure.invalid(reason: "your recovery code has ended or lacks its key: make a new code to save")
+            throw Failure.codeWithoutKey
         }
         if listing.prekey == nil { try await publish(prekey: Array(prekey), ofCode: party.device) }
         let time: Int64 = try read { try $0.nodeTime }

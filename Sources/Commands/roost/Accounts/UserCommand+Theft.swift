@@ -41,7 +41,7 @@ extension UserCommand {
                 throw Refused("the account is deleted: run roost user release \(user.name), and add it again")
             }
             if before.recoveryCode == nil {
-                Output.warning("\(user.name) has no recovery code. A new identity cannot read the messages that wait.")
+                Output.warning("The node reports no recovery code. A new identity cannot read the messages that wait.")
             }
             if !yes { try user.confirm("Log out all devices of \(user.name), and end the password and the code?") }
             try await ResetLink.make("take-back", for: user, seconds: seconds).show(asJSON: user.json)

@@ -110,16 +110,15 @@ struct RecoveryCommand: AsyncParsableCommand {
                 } catch let failure as RoostClient.Failure where failure == .backupDamaged {
                     throw ChatFailure("\(failure). To restore the rest, add --skip-damage")
                 }
-                do {
-                    try await client.backUp()
-                } catch RoostClient.Failure.invalid, RoostClient.Failure.refused("CODE_INCOMPLETE", _) {
-                    // An operator may have ended the code. The account is back all the same.
-                    Output.warning("This device has saved no backup yet. Run: roost recovery new")
-                }
                 for device in try await client.devices() where !device.isCurrent {
                     print(
                         "Device \(device.id) is still logged in. If it is lost: /remove-device \(device.id) in the chat"
                     )
+                }
+                do {
+                    try await client.backUp()
+                } catch let failure as RoostClient.Failure where failure.needsNewCode {
+                    Output.warning("Now run: roost recovery new")
                 }
             }
         }

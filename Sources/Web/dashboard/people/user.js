@@ -41,8 +41,7 @@ function deeds(user, devices, changed) {
             toast("The device is logged out.");
         },
     }, {
-        states: ["active", "disabled"], deed: "Take back", isBad: true,
-        save: () => makeLink("take-back").then(() => get(`user?user=${encodeURIComponent(user)}`)).then(changed),
+        states: ["active", "disabled"], deed: "Take back", isBad: true, save: () => makeLink("take-back"),
         text: "For a stolen account. All devices are logged out. The password, the recovery code and invitations end. "
             + "You get a link for the owner, which works while the account is enabled. Without the code, the owner "
             + "needs a new identity, which cannot read the messages that wait.",

@@ -41,7 +41,7 @@ extension PublishedKeys.Device {
 extension Denial {
     /// Browsers know this code since release 0.7, and ask for a new recovery code.
     static let noBackupForEndedCode: Denial = Denial(
-        .forbidden, "CODE_INCOMPLETE", "an operator has ended your recovery code: make a new code to save")
+        .forbidden, .codeIncomplete, "an operator has ended your recovery code: make a new code to save")
     static let codeEnded: Denial = Denial(
         .forbidden, .codeEnded,
         "an operator has taken the account back, so this code sets no password: use the operator's link, "

@@ -36,13 +36,13 @@ package struct InvitationResources: ClientFeature {
     }
 
     /// The user who asks; `nil` for an operator.
-    private func caller(of request: Request) async throws(Denial) -> UserName? {
-        isForOperators ? nil : try await admission.access.caller(of: request).name
+    private func caller(of request: Request) async throws(Denial) -> AccountAccess.Caller? {
+        isForOperators ? nil : try await admission.access.caller(of: request)
     }
 
     /// `POST /v1/invitations`
     package func create(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let author: AccountAccess.Caller? = isForOperators ? nil : try await admission.access.caller(of: request)
+        let author: AccountAccess.Caller? = try await caller(of: request)
         let user: UserName? = author?.name
         let terms = try await RequestBody.decode(Terms.self, request, context, empty: Terms())
         let (mode, usersInvite) = try await admission.policy()
@@ -91,7 +91,7 @@ package struct InvitationResources: ClientFeature {
 
     /// `GET /v1/invitations`
     package func list(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let user: UserName? = try await caller(of: request)
+        let user: UserName? = try await caller(of: request)?.name
         if let user { try admission.access.limits.take(.mailbox, .account(user)) }
         let all = isForOperators ? try await store.all() : try await store.allInRegions(of: user?.text)
         let now: UInt64 = WallClock.now.milliseconds
@@ -101,7 +101,7 @@ package struct InvitationResources: ClientFeature {
 
     /// `DELETE /v1/invitations/{id}`
     package func revoke(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let user: UserName? = try await caller(of: request)
+        let user: UserName? = try await caller(of: request)?.name
         let id: String = context.pathPart("id")
         let store = InvitationStore(registers: try await admission.registers.holder(of: Invitation.self, key: id))
         guard let invitation = try await store.registers.record(Invitation.self, key: id),

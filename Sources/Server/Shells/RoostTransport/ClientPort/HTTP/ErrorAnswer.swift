@@ -139,6 +139,8 @@ public struct ErrorAnswer: Codable, Equatable, Sendable {
         case codeProtected = "CODE_PROTECTED"
         /// An operator has ended the recovery code.
         case codeEnded = "CODE_ENDED"
+        /// The nodes keep no new backup for the recovery code.
+        case codeIncomplete = "CODE_INCOMPLETE"
         /// 403: the server takes only single sign-on.
         case passwordsOff = "PASSWORDS_OFF"
         /// 401: the provider's login is refused or too old.
