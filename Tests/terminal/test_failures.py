@@ -283,6 +283,8 @@ def test_the_author_hears_of_a_change_that_the_nodes_have_dropped(acquainted, pe
     bob.prints("no longer blocked")
     alice.enter("again")
     alice.prints("your change of #")
+    assert device.sql("SELECT conversation FROM message WHERE note = 'changeLost'") == [("bob",)]
+    alice.prints("* bob: (your edit, deletion, reaction or vote did not reach everybody")
     [[_, kept]] = device.sql("SELECT * FROM setting WHERE name = 'unmarkedSends'")
     assert json.loads(kept) == json.loads(sample["unmarkedSends"])
 

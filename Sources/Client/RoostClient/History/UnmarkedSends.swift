@@ -79,13 +79,15 @@ struct UnmarkedSends {
 
     private func handleLoss(of send: Send) throws {
         // A chat that the person has emptied must not come back.
-        if try history.rows("SELECT 1 FROM message WHERE conversation = ? LIMIT 1", [send.conversation]).isEmpty {
-            return
-        }
+        let query: String = "SELECT note FROM message WHERE conversation = ? ORDER BY id DESC LIMIT 1"
+        guard let last = try history.rows(query, [send.conversation]).first else { return }
         if let file = send.request.flatMap({ FileID($0) }) {
             try history.write(.fileRequest(file), to: send.conversation)
         }
         guard let target = send.target else { return }
+        if last["note"] as String? != RoostClient.Message.Note.changeLost.rawValue {
+            try history.addLine(.unknown, note: .changeLost, in: send.conversation, by: send.conversation)
+        }
         try history.keepOnce(
             RoostClient.FailedSend(
                 "your change of #\(target)", to: send.conversation,

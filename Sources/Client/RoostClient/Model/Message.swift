@@ -66,6 +66,8 @@ extension RoostClient {
             public static let readerLeft: Note = Note(rawValue: "readerLeft")
             /// The author has a message of this account that the recovered backup lacked. The body is `unknown`.
             public static let backupOlder = Note(rawValue: "backupOlder")
+            /// An own edit, deletion, reaction or vote has not reached all readers. The body is `unknown`.
+            public static let changeLost: Note = Note(rawValue: "changeLost")
             /// A member has written where only admins may. The body is the text or the file: show it only on request.
             public static let notFromAdmin = Note(rawValue: "notFromAdmin")
 
@@ -131,20 +133,25 @@ extension RoostClient {
             case .lifetimeChanged(let seconds): "new messages disappear after \(seconds) s"
             case .erased: "\(author) erased the conversation"
             case .groupChanged(let change): change.description
-            case .unknown where note == .newIdentity: "\(author) has a new identity"
-            case .unknown where note == .devicesReplaced:
-                "the server has gone back, and shows other devices of \(author)"
-            case .unknown where note == .memberReturned: "a restore of the server has brought \(author) back"
-            case .unknown where note == .memberMissing: "a restore of the server has taken \(author) out"
-            case .unknown where note == .groupRestored:
-                "a restore of the server may have brought removed people back: check the members before you write"
-            case .unknown where note == .readerLeft:
-                "a restore of the server may have lost your messages to \(author), who is no longer in the group"
-            case .unknown where note == .backupOlder:
-                "the backup is older than your last message to \(author): the server has given you an older one, "
-                    + "or the lost device had not saved yet"
-            case .unknown: "made by a newer app"
+            case .unknown: sentence(of: note, about: author)
             }
         }
+    }
+}
+
+private func sentence(of note: RoostClient.Message.Note?, about author: String) -> String {
+    switch note {
+    case .newIdentity: "\(author) has a new identity"
+    case .devicesReplaced: "the server has gone back, and shows other devices of \(author)"
+    case .memberReturned: "a restore of the server has brought \(author) back"
+    case .memberMissing: "a restore of the server has taken \(author) out"
+    case .groupRestored:
+        "a restore of the server may have brought removed people back: check the members before you write"
+    case .readerLeft: "a restore of the server may have lost your messages to \(author), who is no longer in the group"
+    case .backupOlder:
+        "the backup is older than your last message to \(author): the server has given you an older one, "
+            + "or the lost device had not saved yet"
+    case .changeLost: "your edit, deletion, reaction or vote did not reach everybody: ticks are those of the original"
+    default: "made by a newer app"
     }
 }

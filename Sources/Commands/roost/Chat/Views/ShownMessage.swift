@@ -21,7 +21,7 @@ struct ShownMessage {
 
     /// The line for scripts.
     var plainText: String {
-        if isAboutGroup { return "* \(title): \(text)" }
+        if isNews { return "* \(title): \(text)" }
         guard message.isOwn else { return "\(sender)> \(text)" }
         if let failure = message.failure {
             return "! not \(message.loss == nil ? "sent" : "delivered") to \(title): \(text) (\(failure))\(advice)"
@@ -31,15 +31,16 @@ struct ShownMessage {
 
     /// The line for people, with the time and the number by which commands name the message.
     var fullText: String {
-        if isAboutGroup { return "\(message.time.words) * \(title): \(text)" }
+        if isNews { return "\(message.time.words) * \(title): \(text)" }
         let head = "\(message.time.words) #\(message.id)"
         guard message.isOwn else { return "\(head) \(sender): \(text)" }
         return "\(head) → \(title): \(text)  \(mark)\(message.isFromThisDevice ? "" : "  (from another device)")"
     }
 
-    /// Whether the line is news of a group, which no member has written.
-    private var isAboutGroup: Bool {
-        if case .groupChanged = message.body { true } else { message.author.hasPrefix("~") }
+    /// Whether the line is news of a conversation, which nobody has written.
+    private var isNews: Bool {
+        if case .groupChanged = message.body { return true }
+        return message.author.hasPrefix("~") || message.note == .changeLost
     }
 
     private var sender: String { message.conversation.hasPrefix("~") ? "\(message.author)@\(title)" : message.author }
