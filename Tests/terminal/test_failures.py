@@ -266,8 +266,8 @@ def test_a_send_says_that_the_name_has_changed_hands(acquainted, tmp_path):
     assert "the name was given out again" in alice.roost("send", "bob", "welcome").stderr
 
 
-@pytest.mark.parametrize("change", ["/delete", "/react 👍"])
-def test_the_author_hears_of_a_change_that_the_nodes_have_dropped(acquainted, person, change):
+@pytest.mark.parametrize(("change", "result"), [("/delete #3", "was deleted"), ("/react 👍", "👍")])
+def test_the_author_hears_of_a_change_that_the_nodes_have_dropped(acquainted, person, change, result):
     node, device, _ = acquainted()
     sample = json.loads((build.ROOT / "Tests/released/records/untold-losses").read_text())
     for name, value in sample.items():
@@ -277,7 +277,7 @@ def test_the_author_hears_of_a_change_that_the_nodes_have_dropped(acquainted, pe
     bob.prints("a secret")
     bob.enter("/block alice")
     bob.prints("is blocked")
-    alice.enter(change, "unheard")
+    alice.enter(change, change, "unheard")
     wait_for("one tick", lambda: re.search("✓.*unheard|unheard.*✓", alice.output.read_text()))
     bob.enter("/unblock alice")
     bob.prints("no longer blocked")
@@ -285,8 +285,11 @@ def test_the_author_hears_of_a_change_that_the_nodes_have_dropped(acquainted, pe
     alice.prints("your change of #")
     assert device.sql("SELECT conversation FROM message WHERE note = 'changeLost'") == [("bob",)]
     alice.prints("* bob: (your edit, deletion, reaction or vote did not reach everybody")
-    [[_, kept]] = device.sql("SELECT * FROM setting WHERE name = 'unmarkedSends'")
-    assert json.loads(kept) == json.loads(sample["unmarkedSends"])
+    query = "SELECT * FROM setting WHERE name = 'unmarkedSends'"
+    wait_for("both losses", lambda: json.loads(device.sql(query)[0][1]) == json.loads(sample["unmarkedSends"]))
+    assert result not in bob.output.read_text()
+    alice.enter(change)
+    bob.prints(result)
 
 
 def test_nobody_waits_for_a_lost_file_of_a_deleted_account(acquainted, tmp_path):

@@ -83,7 +83,7 @@ def test_a_thief_keeps_nothing_and_the_owner_gets_her_chats(scene, device):
     scene.use(link).ok()
     expect_locked_out()
     back = scene.on(device, "recovery", "use", password=LAST, typed=scene.code)
-    assert "Messages restored: 1." in back.stdout and "make a new code" in back.stderr
+    assert "Messages restored: 1." in back.stdout and "roost recovery new" in back.stderr
     expect_locked_out()
     code = scene.on(device, "recovery", "new", password=LAST).stdout
     assert "Messages restored: 1." in scene.on("later", "recovery", "use", typed=code).stdout

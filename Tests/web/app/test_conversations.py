@@ -39,6 +39,9 @@ def test_register_and_talk(world):
     mira.push("For everyone")
     jonas.see(".gone", "deleted this message")
     jonas.see_no(".bubble", "Wilma")
+    mira.choose("Delete")
+    mira.push("For everyone")
+    mira.see_no("dialog")
 
     mira.go(f"chat/{jonas.name}/details")
     mira.page.select_option(".side select", label="1 hour")

@@ -22,7 +22,10 @@ extension History {
     /// Why a change does not count; `nil` if it does.
     func objection(to change: Content, of id: Message.ID, by author: String, at time: Int64) throws -> Failure? {
         guard let row = try rows("SELECT * FROM message WHERE id = ?", [id]).first else { return .unknownMessage }
-        guard row["text"] as Data? != nil else { return .invalid(reason: "this message has no content to change") }
+        // The nodes may have dropped a deletion, so the person can repeat it.
+        let isOpen: Bool =
+            try row["text"] as Data? != nil || change == .deletion(.pending) && message(id)?.body == .deleted
+        guard isOpen else { return .invalid(reason: "this message has no content to change") }
         if MessageID(column: row["hash"])?.isOfUnencrypted == true {
             return .invalid(reason: "this message was not encrypted, so other devices cannot find it: write a new one")
         }

@@ -5,7 +5,7 @@ import RoostEncryption
 import RoostFiles
 import RoostFrames
 
-/// Follows this device's latest changes of messages and requests for files. No line could show their loss.
+/// Follows this device's latest changes of messages and requests for files. They have no ticks of their own.
 struct UnmarkedSends {
     private struct Send: Codable {
         let draft: UInt64

@@ -28,7 +28,9 @@ struct ListenCommand: AsyncParsableCommand {
                             of the server has changed a group;
                             groupRestored, when it may have done so;
                             readerLeft, when it may have lost own messages
-                            to a former member
+                            to a former member;
+                            changeLost, beside notDelivered, for an own edit,
+                            deletion, reaction or vote
               id            the number of the message on this device
               from          the author
               conversation  where to answer: a user, or the id of a group

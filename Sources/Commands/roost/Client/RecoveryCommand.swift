@@ -118,7 +118,7 @@ struct RecoveryCommand: AsyncParsableCommand {
                 do {
                     try await client.backUp()
                 } catch let failure as RoostClient.Failure where failure.needsNewCode {
-                    Output.warning("Now run: roost recovery new")
+                    Output.warning("No backup is saved until you run: roost recovery new")
                 }
             }
         }

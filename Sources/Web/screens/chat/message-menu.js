@@ -244,7 +244,9 @@ export class MessageMenu {
 
     /** @param {Entry} entry */
     async #delete(entry) {
-        const isOwn = entry.author === this.#home.user && entry.type === "text" && !entry.refused;
+        // The nodes may have dropped a deletion, so the person can repeat it.
+        const isOwn = entry.author === this.#home.user && !entry.refused
+            && (entry.type === "text" || (entry.type === "gone" && !!entry.message));
         const forAll = isOwn && this.#home.reaches(entry.chat) && this.#home.client.now() - entry.atMs < deletableForMs;
         const answer = await ask({
             title: t("Delete this message?"), keep: t("Keep it"),
