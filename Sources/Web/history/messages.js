@@ -232,8 +232,9 @@ export class Messages {
             const changes = [...((await result(this.#payloads.get(key)))?.changes ?? []), message];
             if (changes.length <= earlyMax) this.#payloads.put({ changes, endsAtMs }, key);
         }
+        // A repeated deletion changes nothing here, but its refusal must be told.
+        if (entry && message.id !== undefined) await result(this.#undo.put({ before: entry, type }, message.id));
         if (!entry || !next) return;
-        if (message.id !== undefined) await result(this.#undo.put({ before: entry, type }, message.id));
         if (type === "deletion") this.#removals.forget(entry);
         if (type === "deletion") this.#removals.release(entry);
         if (entry.unread && !next.unread) (await this.#store.chat(entry.chat)).unread--;

@@ -118,7 +118,7 @@ export class OwnMessages {
         if (!before) return;
         await result(this.#undo.delete(id));
         // The entry may have disappeared meanwhile.
-        if (await result(this.#entries.count(before.key))) await this.#store.put(before);
+        if (before.type !== "gone" && await result(this.#entries.count(before.key))) await this.#store.put(before);
         await this.#note(before.chat, { event: "unchanged", code });
     }
 
@@ -138,12 +138,13 @@ export class OwnMessages {
             return (chat.startsWith("~") || reader === chat)
                 && expired.some((/** @type {any} */ { from, upTo }) => from <= n && n <= upTo);
         };
+        const chats = new Set();
         for (const { chat, file } of (await this.#unmarked((send) => (isLost(send) ? [] : send))).filter(isLost)) {
-            const { last } = await this.#store.chat(chat);
-            if (!last) continue;
+            if (!(await this.#store.chat(chat)).last) continue;
             if (file) this.#store.addTask({ to: chat, content: { type: "file request", id: file } });
-            else if (last.event?.event !== "changeLost") await this.#note(chat, { event: "changeLost" });
+            else chats.add(chat);
         }
+        for (const chat of chats) await this.#note(chat, { event: "changeLost" });
     }
 
     /** @param {number} id */

@@ -162,6 +162,14 @@ if (typeof document !== "undefined") {
         await database.change(async ({ store }) => same(Object.values((await store.chat("jonas")).stored), [1]));
     }));
 
+    test("the refusal of a repeated deletion is told", () => withDatabase(async (database) => {
+        const sent = { type: "progress", id: 1, fields: { message: toBase64(idOf(1)) } };
+        const deletions = [2, 3].map((id) => own(id, { type: "deletion", about: idOf(1) }));
+        await save(database, [own(1, { type: "text", text: "mine" }), [sent], ...deletions]);
+        await save(database, [[2, 3].map((id) => ({ type: "refused", id, code: "TOO_LATE" }))]);
+        same(await texts(database), ["mine", "unchanged", "unchanged"]);
+    }));
+
     test("lost messages are reported once", () => withDatabase(async (database) => {
         await save(database, [received(1), received(5, {}, { lostFrom: 3 }), received(6, {}, { lostFrom: 3 })]);
         same(await texts(database), ["message 1", "lost", "message 5", "message 6"]);

@@ -246,6 +246,12 @@ if (typeof document !== "undefined") {
                 for (const upTo of [n, n + 1]) await device.play([loss, word, "bob", `${n}`, `${upTo}`]);
                 same((await device.lookUp(["lines", word]))?.[0], "m1 | (changeLost)");
             }
+            for (const n of [10, 11]) {
+                await write("bob", n, { type: "reaction", about: new Uint8Array(16), text: "x" });
+                await device.play(["sent", "bob", `m${n}`]);
+            }
+            await device.play(["dropped", "bob", "bob", "10", "11"]);
+            same((await device.lookUp(["lines", "bob"]))?.[0], "m1 | (changeLost) | (changeLost)", "a later loss");
             const id = new Uint8Array(32);
             const file = { type: "file", id, key: id, size: 1n, name: "egg", mediaType: "text/plain" };
             await save(...device.arrival("carol", "carol", "m7", file));

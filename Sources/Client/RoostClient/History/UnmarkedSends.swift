@@ -91,7 +91,8 @@ struct UnmarkedSends {
         try history.keepOnce(
             RoostClient.FailedSend(
                 "your change of #\(target)", to: send.conversation,
-                reason: "others may not see this edit, deletion, reaction or vote", batch: nil, hadEvent: false))
+                reason: "others may not see this edit, deletion, reaction or vote. To repeat it, name #\(target)",
+                batch: nil, hadEvent: false))
     }
 
     private func all() throws -> [Send] { try history.value([Send].self, named: Self.name) ?? [] }
