@@ -2,6 +2,7 @@
 
 import base64
 import contextlib
+import itertools
 import json
 import os
 import re
@@ -46,7 +47,8 @@ class Device:
     def first(self, event):
         """The first such event of a listener."""
         process, output = self.start("listen", "--json")
-        line = wait_for(event, lambda: next((line for line in output().splitlines() if f'"{event}"' in line), None))
+        # The last line may be written only in part.
+        line = wait_for(event, lambda: re.search(f'(?m)^.*"{event}".*\n', output()))[0]
         process.kill()
         process.wait()
         return json.loads(line)
@@ -283,10 +285,11 @@ def test_the_author_hears_of_a_change_that_the_nodes_have_dropped(acquainted, pe
     bob.prints("no longer blocked")
     alice.enter("again")
     alice.prints("your change of #")
-    assert device.sql("SELECT conversation FROM message WHERE note = 'changeLost'") == [("bob",)]
     alice.prints("* bob: (your edit, deletion, reaction or vote did not reach everybody")
     query = "SELECT * FROM setting WHERE name = 'unmarkedSends'"
     wait_for("both losses", lambda: json.loads(device.sql(query)[0][1]) == json.loads(sample["unmarkedSends"]))
+    rows = device.sql("SELECT coalesce(note, text, body) FROM message WHERE conversation = 'bob' ORDER BY id")
+    assert ("changeLost",) in rows and all(one != other for one, other in itertools.pairwise(rows))
     assert result not in bob.output.read_text()
     alice.enter(change)
     bob.prints(result)
