@@ -5,7 +5,7 @@ import RoostRegisters
 /// A part of a slot's accounts, as a majority of its owners has them. It contains every decided value, or a newer one
 /// that may not be decided yet.
 public struct AccountPage: Equatable, Sendable {
-    /// The values of accounts and of their creation parts. None is empty.
+    /// The values of accounts and of the parts that a list shows. None is empty.
     public let values: [Address: [UInt8]]
     /// The address after which the next page begins; `nil` after the last page.
     public let next: Address?
@@ -22,7 +22,7 @@ public struct AccountPage: Equatable, Sendable {
     }
 
     package static func lists(_ key: Address) -> Bool {
-        key.kind == .user || key.user(ofPart: .created) != nil
+        key.kind == .user || key.user(ofPart: .created) != nil || key.user(ofPart: .signOnLedger) != nil
     }
 }
 
