@@ -2,6 +2,7 @@ import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { write } from "./drafts.js";
 import { fetchKeys } from "./fetching.js";
 import { inParts } from "./state.js";
+import { hasNewHolder } from "./trust.js";
 
 // A server that has lost data can show a name's former holder again, or an identity that was ended.
 
@@ -78,7 +79,7 @@ export function goesBack(state, user, shown, pinned) {
         for (const identity of [used, newIdentity, latest]) {
             if (hasGoneBack && identity) setLatest(state, user, identity);
         }
-        const hasWaited = hasGoneBack || (newIdentity && !pinned && !verified);
+        const hasWaited = hasGoneBack || (newIdentity && !pinned && !verified && !hasNewHolder(state.people.get(user)));
         if (hasWaited) state.people.change(user, { hasGoneBack: false, newIdentity: undefined });
     } else if (!isBack) {
         for (const identity of [latest, shown]) setLatest(state, user, identity);
@@ -87,6 +88,38 @@ export function goesBack(state, user, shown, pinned) {
         tellOwnDevices(state, [user]);
     }
     return isBack;
+}
+
+/**
+ * The user has written to a name. This counts only while the device lacks its keys.
+ *
+ * @param {State} state
+ * @param {string} user
+ * @param {number} atMs
+ */
+export function meet(state, user, atMs) {
+    const { metAtMs, releasedAtMs, verified } = state.people.get(user) ?? {};
+    if (user === state.user || state.contacts.get(user) || verified || releasedAtMs) return;
+    state.people.change(user, { metAtMs: Math.min(metAtMs || atMs, atMs) });
+}
+
+/**
+ * Takes the time of the name's release in an answer of the server.
+ *
+ * @param {State} state
+ * @param {string} user
+ * @param {string} shown
+ * @param {string} [pinned]
+ * @returns {boolean} Whether the identity must wait for the person.
+ */
+export function changesHolder(state, user, shown, pinned, atMs = 0) {
+    let { metAtMs = 0, releasedAtMs = 0, verified } = state.people.get(user) ?? {};
+    const used = pinned ?? verified;
+    releasedAtMs = Math.max(releasedAtMs, atMs);
+    if (user === state.user || !(metAtMs || releasedAtMs)) return false;
+    if (used ? shown === used : !metAtMs) metAtMs = Math.max(metAtMs, atMs);
+    state.people.change(user, { metAtMs: Math.min(metAtMs, releasedAtMs), releasedAtMs });
+    return releasedAtMs > metAtMs && shown !== used;
 }
 
 /**

@@ -10,9 +10,10 @@ import { changeReaders } from "./copies.js";
 import { refuseDrafts } from "./drafts.js";
 import { awaitsPrekey, fetchKeys, fetchLater, knownEntries } from "./fetching.js";
 import { judge, readChain, replaceChain, sharedDevices } from "./forks.js";
-import { differsFromAccepted, goesBack, noteChecked, setLatest } from "./going-back.js";
+import { changesHolder, differsFromAccepted, goesBack, noteChecked, setLatest } from "./going-back.js";
 import { checkOwnChain, retire, tellOfDevices, uploadChain } from "./own-keys.js";
 import { day, hour, inParts } from "./state.js";
+import { hasNewHolder } from "./trust.js";
 
 // The chains and prekeys of accounts.
 
@@ -77,8 +78,9 @@ async function takeKeys(state, user, answer) {
     // The field `identity` is only the server's word. An entry that is not base64 is refused below.
     const identity = known === 0 && fresh.length > 0 ? await hashOf(fresh[0]).catch(() => claimed) : claimed;
     const pinned = known > 0 ? toBase64(contact.chain.heads[1]) : undefined;
+    const isNew = changesHolder(state, user, identity, pinned, answer.releasedAtMs);
     if ((!pinned && differsFromAccepted(state, user, identity)) || goesBack(state, user, identity, pinned)
-        || (pinned ?? identity) !== identity) {
+        || isNew || (pinned ?? identity) !== identity) {
         return takeIdentity(state, user, identity);
     }
     const offered = state.people.get(user)?.offered?.chain;
@@ -214,7 +216,7 @@ function takeIdentity(state, user, identity) {
         if (state.isListed) retire(state, "the account has a new identity");
         else forgetIdentity(state, user);
     } else if (person?.newIdentity !== identity) {
-        const waits = !!(person?.verified || person?.hasGoneBack) || !state.contacts.get(user);
+        const waits = !!(person?.verified || person?.hasGoneBack) || hasNewHolder(person) || !state.contacts.get(user);
         tellOfIdentity(state, user, waits);
         noteLostDevices(state, user);
         if (waits) state.people.change(user, { newIdentity: identity });
@@ -255,8 +257,9 @@ function forgetIdentity(state, user) {
     for (const [name, { ownKey }] of state.groups.entries) {
         if (ownKey?.holders.some(isTheirs)) state.groups.change(name, { ownKey: undefined });
     }
-    const { isAccepted, talkedAtMs, identities, checkedAfterMs } = state.people.get(user) ?? {};
+    const { isAccepted, talkedAtMs, identities, checkedAfterMs, releasedAtMs } = state.people.get(user) ?? {};
     state.people.set(user, { isAccepted, talkedAtMs, identities, checkedAfterMs, isOutdated: true });
+    if (releasedAtMs) state.people.change(user, { metAtMs: releasedAtMs, releasedAtMs });
     fetchKeys(state, user);
 }
 

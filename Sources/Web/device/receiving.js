@@ -6,7 +6,7 @@ import { placeOf } from "../history/entry.js";
 import { addBlocks, noteArrival, wasBlocked } from "./blocks.js";
 import { write } from "./drafts.js";
 import { fetchGroup, fetchKeys, outdate } from "./fetching.js";
-import { takeLostIdentities } from "./going-back.js";
+import { meet, takeLostIdentities } from "./going-back.js";
 import { neededForGroup, takeEvent, takeWarning } from "./groups.js";
 import { takeVerified } from "./keys.js";
 import { keepUnread, resend, showInstead, takeResent } from "./repair.js";
@@ -152,6 +152,7 @@ async function openFromPerson(state, incoming) {
     const opened = await openSlot(state, incoming);
     const { mismatch, chainsDiffer, isAccepted, answeredAtMs = {} } = state.people.get(from) ?? {};
     const { view } = opened;
+    meet(state, to, incoming.place.atMs);
     if (!incoming.kind && (isAccepted || from === own.user)) {
         state.people.change(incoming.place.chat, { isAccepted: true, talkedAtMs: nowMs });
     }

@@ -1,5 +1,5 @@
 import { write } from "./drafts.js";
-import { lostIdentities, takeLostIdentities } from "./going-back.js";
+import { lostIdentities, meet, takeLostIdentities } from "./going-back.js";
 import { takeVerified, verifiedMarks } from "./keys.js";
 import { groupKeysForNewDevice, takeGroupKeys } from "./sender-keys.js";
 
@@ -13,7 +13,7 @@ export async function forBackup(state) {
     const lists = groupKeysForNewDevice(state).filter(({ keys }) => keys.length === 0);
     const accepted = state.people.entries.flatMap(([name, { isAccepted }]) => (isAccepted ? name : [])).sort();
     const contents = [...verifiedMarks(state), ...lostIdentities(state), ...lists];
-    return { own: state.own, chain: await state.chain(state.user), contents, accepted };
+    return { own: state.own, chain: await state.chain(state.user), contents, accepted, knownCode: state.self.knownCode };
 }
 
 /**
@@ -29,6 +29,8 @@ export async function takeRecovery(state, { identity, contents, accepted, witnes
         if (content.type === "verified") takeVerified(state, content.people);
         if (content.type === "group keys") await takeGroupKeys(state, state.own, state.user, { ...content, keys: [] });
     }
+    // A backup does not say which holder of a name was accepted.
+    for (const name of accepted) meet(state, name, 1);
     // The latest backup comes last and counts. So an identity in several backups is taken at its last place only.
     const lost = contents.flatMap((content) => (content.type === "lost identities" ? content.people : []));
     const latestFirst = new Map(lost.reverse().map((person) => [`${person.user} ${person.identity}`, person]));

@@ -7,7 +7,7 @@ import { ticks } from "../history/ticks.js";
 import { admit, keepCopy, refuseCopy } from "./copies.js";
 import { write } from "./drafts.js";
 import { fetchKeys, isFresh, needKeys } from "./fetching.js";
-import { isUnchecked } from "./going-back.js";
+import { isUnchecked, meet } from "./going-back.js";
 import { awaitEcho } from "./reports.js";
 import { sealForGroup } from "./sender-keys.js";
 import { sealSlots, sessionsWith } from "./slots.js";
@@ -33,6 +33,7 @@ export function compose(state, to, content) {
     if (!written) state.updates.push({ type: "refused", id, code: "TOO_MANY_UNSENT" });
     if (isGroup(to)) return;
     state.people.change(to, { isAccepted: true, talkedAtMs: state.nowMs });
+    meet(state, to, state.nowMs + state.self.clockMs);
     // New sessions bring in new secrets of ML-KEM. Messages move there after the answer.
     for (const user of new Set([to, state.user])) {
         const only = state.readers(user).filter((reader) => isRenewalDue(sessionsWith(state, reader), state.nowMs));

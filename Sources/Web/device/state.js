@@ -85,6 +85,8 @@ export const inParts = (items, size) =>
  * @property {string} [newIdentity] It waits for the user, for example because the contact was verified.
  * @property {string[]} [identities] Those that the contact has had, oldest first; absent until the identity changes.
  * @property {boolean} [hasGoneBack] The server has lost the last of them, and the user has not agreed to another one.
+ * @property {number} [metAtMs] A time at which the person whom the user means had the name.
+ * @property {number} [releasedAtMs] The latest release of the name that the server has shown.
  * @property {number} [checkedAfterMs] The restore after which the server last answered for the account.
  * @property {{ chain: Chain, undoesRemoval: boolean }} [offered] Another chain of this identity. It waits for the user.
  * @property {bigint[]} [ended] The devices and codes whose removal is only in chains that were replaced.
@@ -122,6 +124,7 @@ export const inParts = (items, size) =>
  * @property {Uint8Array} [recovered] The identity that a recovery code has shown to be genuine.
  * @property {number} [unlistedAtMs] When it last connected before it was linked, by its own clock.
  * @property {number} [linkedByMs] The nodes' time of its first `sent`, or of the first message of its account to itself.
+ * @property {string} [knownCode] The id of the recovery code that the person has made, used or confirmed here.
  * @property {string[]} newDevices Devices of the account that the person has not looked at.
  * @property {{ group: string, version: number, hash: Uint8Array }[]} lists Confirmed by other devices of the account.
  * @property {number[]} [lostMs] The time from the server's last restored backup to its restore.
@@ -224,6 +227,8 @@ export class State {
         this.#nextId = records.get("ids")?.next ?? 1;
         /** @type {Self} */
         this.self = records.get("self") ?? { standing: "starting", prekeys: [], newDevices: [], lists: [], clockMs: 0 };
+        // Release 0.7 has stored only the code for which it has saved.
+        if (records.has("backup")) this.self.knownCode ??= records.get("backup").code;
         /** @type {(kind: string) => Table<any>} */
         const table = (kind) => new Table(kind, records, this.records);
         /** @type {Table<Contact>} */

@@ -87,6 +87,7 @@ export class Changes {
     /** @param {string} to @param {boolean} tells */
     async #tellLifetimes(to, tells) {
         const chats = await this.store.chats(to === this.#user ? undefined : to);
+        if (to !== this.#user && isBarred(chats[0]?.writers, this.#user)) return;
         const told = chats.filter((chat) => chat.lifetimeS > 0 && (tells || chat.isLifetimeLocal));
         for (const content of tellLifetimes(told)) this.store.addTask({ to, content });
     }
@@ -134,21 +135,6 @@ export class Changes {
     async amend(key, fields) {
         const entry = await result(this.#entries.get(key));
         if (entry) await this.store.put({ ...entry, ...fields });
-    }
-
-    /**
-     * The backlog may have come before the rule.
-     *
-     * @param {string} name
-     * @param {import("./store.js").Chat["writers"]} writers
-     */
-    async setWriters(name, writers) {
-        const chat = await this.store.chat(name);
-        const isNew = chat.writers?.sinceMs !== writers?.sinceMs;
-        chat.writers = writers;
-        for (const entry of isNew ? await result(this.#entries.index("unread").getAll(name)) : []) {
-            if (isBarred(writers, entry.author, entry.atMs)) await this.store.put({ ...entry, isFolded: true });
-        }
     }
 
     async end() {

@@ -118,7 +118,7 @@ export class Database {
         return `${own?.device}` === this.#device ? trust : undefined;
     }
 
-    /** Deletes the keys and numbers of a device that was logged out. The history and the verified marks stay. */
+    /** After a logout, only the verified marks and the lasting messages stay: no timer would end the others. */
     retire() {
         return this.change(async (changes, transaction) => {
             const records = transaction.objectStore("records");
@@ -128,6 +128,10 @@ export class Database {
                 else records.delete(key);
             }
             records.put({ upTo: await changes.own.retire() }, "kept");
+            for (const entry of await result(transaction.objectStore("entries").getAll())) {
+                // What was never sent stays, like a draft.
+                if (entry.lifetimeS && entry.type === "text" && !entry.refused) await changes.expire(entry);
+            }
         }, "strict");
     }
 
@@ -159,11 +163,12 @@ export class Database {
         }
     }
 
-    /** The ids of the messages that were removed here. */
+    /** The ids of the messages that were removed here, and whether that was for everyone. */
     async goneIds() {
         const range = IDBKeyRange.bound(goneKey(""), goneKey("~"));
-        const keys = await this.#read("payloads", (payloads) => result(payloads.getAllKeys(range)));
-        return keys.map((key) => `${key}`.slice(goneKey("").length));
+        const [keys, values] = await this.#read("payloads", (payloads) =>
+            Promise.all([result(payloads.getAllKeys(range)), result(payloads.getAll(range))]));
+        return new Map(keys.map((key, i) => [`${key}`.slice(goneKey("").length), values[i] !== "here"]));
     }
 
     backupState() {

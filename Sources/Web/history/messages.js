@@ -7,7 +7,7 @@ import { streamOf } from "./store.js";
 import { hasTwoTicks } from "./ticks.js";
 import { result } from "./transaction.js";
 import { answerLatest, goneKey, showsGap } from "./witness.js";
-import { isBarred } from "./writers.js";
+import { isBarred, isOpenToMembers } from "./writers.js";
 
 /** @typedef {import("./entry.js").Entry} Entry */
 /** @typedef {import("./entry.js").Message} Message */
@@ -104,6 +104,8 @@ export class Messages {
         }
         if (["text", "file", "unknown", "waiting", "lost"].includes(content.type)) return this.#addText(message, known);
         if (known) await this.#store.remove(known);
+        if (content.type !== "event" && !isOpenToMembers(content)
+            && isBarred((await this.#store.chats(name))[0]?.writers, author, atMs)) return undefined;
         const note = (/** @type {any} */ event) => this.#store.append({
             chat: name, author, atMs, type: "event", text: "", event, id, message: message.message,
         });
@@ -191,9 +193,10 @@ export class Messages {
     async #addText(message, waiting) {
         const chat = await this.#store.chat(message.chat);
         const { unread, ...entry } = entryOf(message, this.#user, Date.now());
+        const isForbidden = isBarred(chat.writers, entry.author, entry.atMs);
         // A message without a lifetime proves nothing: its author may not know of the change either.
-        if (entry.lifetimeS && entry.id === undefined) setLifetime(chat, entry.lifetimeS, 0);
-        if (unread && isBarred(chat.writers, entry.author, entry.atMs)) entry.isFolded = true;
+        if (entry.lifetimeS && entry.id === undefined && !isForbidden) setLifetime(chat, entry.lifetimeS, 0);
+        if (unread && isForbidden) entry.isFolded = true;
         else if (unread && entry.isMention) chat.isMentioned = true;
         if (!entry.isFolded && (!chat.isMuted || entry.isMention)) chat.isArchived &&= false;
         if (waiting) {

@@ -6,6 +6,9 @@ const numbers = [...[..."123456789"].map((digit) => `${digit}\ufe0f\u20e3`), "�
 const signOf = (/** @type {boolean} */ allowsSeveral) => (allowsSeveral ? "📊\u2611\ufe0f" : "📊");
 export const optionsMax = numbers.length;
 
+/** @param {string} reaction An empty one counts too. */
+export const isVote = (reaction) => numbers.filter((number) => reaction.includes(number)).join("") === reaction;
+
 /** @param {Poll} poll */
 export const writePoll = ({ question, options, allowsSeveral }) =>
     [`${signOf(allowsSeveral)} ${question}`, ...options.map((text, i) => `${numbers[i]} ${text}`)].join("\n");

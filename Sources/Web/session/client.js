@@ -6,6 +6,7 @@ import { loadFile } from "../files/requests.js";
 import { uploadFile } from "../files/upload.js";
 import { contentOf } from "../history/body.js";
 import { Database } from "../history/database.js";
+import { isBarred, isOpenToMembers } from "../history/writers.js";
 import { Commands } from "./commands.js";
 import { lead } from "./leader.js";
 import { joinTabs } from "./tabs.js";
@@ -52,7 +53,7 @@ export async function openClient(options) {
         async lead(share, term) {
             // A tab can sleep through a logout. It would then replace the keys of the next login with its own.
             const current = await loadAccount();
-            if (current?.user === user && (current.device !== device || !current.token)) {
+            if (current?.user === user && current.token !== token) {
                 throw new Error("its login has ended");
             }
             return lead({ account: { user, device, token }, database, api, node, share, term, socket, restores });
@@ -111,6 +112,10 @@ export async function openClient(options) {
             if (body.text.length > contentBytesMax || writeContent(content).length > contentBytesMax) {
                 throw new Refusal("BODY_TOO_LARGE", "the message is too long: send it as a file");
             }
+            const chat = to.startsWith("~") && (await database.chats()).find(({ name }) => name === to);
+            if (chat && isBarred(chat.writers, account.user) && !isOpenToMembers(content)) {
+                throw new Refusal("NOT_AN_ADMIN", "only admins can write in this group");
+            }
             if (body.file && source) await database.keepSource(body.file.id, source);
             await database.addTask({ to, content });
             tabs.send({ tasks: true, hurry: true });
@@ -166,7 +171,8 @@ export async function openClient(options) {
         /** @param {number} key @param {Partial<import("../history/entry.js").Entry>} fields */
         amend: (key, fields) => share(database.change((changes) => changes.amend(key, fields))),
         /** @param {string} group @param {import("../history/writers.js").Writers} [writers] */
-        setWriters: (group, writers) => share(database.change((changes) => changes.setWriters(group, writers))),
+        setWriters: async (group, writers) =>
+            share((await import("../history/new-writers.js")).setWriters(database, group, writers)),
         chats: () => database.chats(),
         /** @type {Database["entries"]} */
         entries: (...options) => database.entries(...options),

@@ -106,7 +106,7 @@ test("forks: an answer counts only for the chain that the person was asked about
     const shown = [];
     for (const steps of ["1+2 1+3", "1+2 2+4"]) {
         await show(state, await chainOf(steps));
-        shown.push(new Map(trustOf(state).waiting).get("bob"));
+        shown.push(trustOf(state).waiting?.find(([user]) => user === "bob")?.[1]);
     }
     same([await commands.agree("bob", shown[0]), standing(state)], [false, ["1", "removalUndone"]]);
     same([await commands.agree("bob", shown[1]), standing(state)], [true, ["124", false]]);

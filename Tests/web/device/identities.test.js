@@ -1,8 +1,9 @@
 // How a device takes identities from backups and from answers. These tests need no node.
 
 import { takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
-import { takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
+import { agreeToPerson, takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
 import { takeRecovery } from "../../../Sources/Web/device/recovery.js";
+import { compose } from "../../../Sources/Web/device/sending.js";
 import { State } from "../../../Sources/Web/device/state.js";
 import { trustOf } from "../../../Sources/Web/device/trust.js";
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
@@ -10,6 +11,7 @@ import { append, emptyChain, makeEntry } from "../../../Sources/Web/encryption/c
 import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
 import { same, test } from "../suite.js";
+import { load } from "../vectors.js";
 
 const newState = async () =>
     new State(await createDevice("alice", 1n, systemRandomness), new Map(), systemRandomness, /** @type {any} */ ({}));
@@ -21,8 +23,42 @@ async function newIdentity() {
 }
 
 /** @param {State} state @param {{ identity: Uint8Array, entry: Uint8Array }} shown */
-const answer = (state, { identity, entry }) =>
-    takeFetchedKeys(state, "erin", { answer: { identity: toBase64(identity), length: 1, entries: [toBase64(entry)] } });
+const answer = (state, { identity, entry }, releasedAtMs = 0) => takeFetchedKeys(state, "erin",
+    { answer: { identity: toBase64(identity), length: 1, entries: [toBase64(entry)], releasedAtMs } });
+
+/** @type {Record<string, (state: State) => unknown>} */
+const meetings = {
+    "keys": async (state) => answer(state, await newIdentity()),
+    "a waiting message": (state) => compose(state, "erin", { type: "text", text: "payslip" }),
+    "a backup": (state) =>
+        takeRecovery(state, { identity: new Uint8Array(32), contents: [], accepted: ["erin"], witnesses: [] }),
+    "the first stored format": async (state) => state.people.set("erin", await load("../released/records/browser-holder")),
+};
+for (const [name, meet] of Object.entries(meetings)) {
+    test(`identities: a new holder waits once, if the former one is known from ${name}`, async () => {
+        const [state, next, releasedAtMs] = [await newState(), await newIdentity(), 1_700_000_060_000];
+        state.nowMs = releasedAtMs - 1;
+        await meet(state);
+        // An older node does not tell of the release.
+        for (const time of [releasedAtMs, 0]) {
+            await answer(state, next, time);
+            same(trustOf(state).held.get("erin"), "newHolder");
+        }
+        agreeToPerson(state, "erin");
+        for (const shown of [next, await newIdentity()]) {
+            await answer(state, shown, releasedAtMs);
+            same(state.isBlocked("erin"), false);
+        }
+    });
+}
+
+test("identities: nothing waits for who has met only the present holder", async () => {
+    const state = await newState();
+    state.nowMs = 2000;
+    compose(state, "erin", { type: "text", text: "welcome" });
+    await answer(state, await newIdentity(), 1000);
+    same([state.isBlocked("erin"), state.readers("erin").length], [false, 1]);
+});
 
 test("identities: a forged field does not hold up the keys of a contact", async () => {
     const [state, real, other] = [await newState(), await newIdentity(), await newIdentity()];

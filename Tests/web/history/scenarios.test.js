@@ -5,6 +5,7 @@ import { Refusal } from "../../../Sources/Web/api/api.js";
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { states } from "../../../Sources/Web/encryption/report.js";
 import { Database } from "../../../Sources/Web/history/database.js";
+import { setWriters } from "../../../Sources/Web/history/new-writers.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { result } from "../../../Sources/Web/history/transaction.js";
 import { askAboutReader } from "../../../Sources/Web/session/readers.js";
@@ -150,6 +151,14 @@ class ScenarioDevice {
             case "count":
                 await this.database.leaveUnread(chat, Number(a), Infinity);
                 return [];
+            case "admins":
+                await setWriters(this.database, chat, { admins: [a], sinceMs: timeOf(b) });
+                return [];
+            case "react":
+            case "edit": {
+                const about = new Uint8Array(16).fill(numberOf(b));
+                return this.arrival(chat, a, "m0", { type: event === "edit" ? event : "reaction", about, text: c });
+            }
             case "wait": return [];
             default: throw new Error(`unknown event ${event}`);
         }
@@ -183,9 +192,11 @@ class ScenarioDevice {
 }
 
 /** @param {import("../../../Sources/Web/history/entry.js").Entry} entry */
-function lineOf({ type, text, tick, loss, event, author }) {
+function lineOf({ type, text, tick, loss, event, author, isFolded, reactions = {} }) {
+    if (isFolded) return `(folded ${text})`;
+    const shown = [text || "(gone)", ...Object.values(reactions)].join(" ");
     const mark = loss ? [loss.reason, ...loss.readers].join(" ") : Object.keys(ticks)[tick ?? -1];
-    if (type === "text" || type === "gone") return (text || "(gone)") + (mark ? `: ${mark}` : "");
+    if (type === "text" || type === "gone") return shown + (mark ? `: ${mark}` : "");
     if (type !== "event") return type === "lost" ? "(unreadable)" : `(${type})`;
     if (event.event === "newIdentity") return `(new identity of ${author})`;
     return event.event === "lifetime" ? `(lifetime ${event.lifetimeS})` : `(${event.event})`;
@@ -211,12 +222,27 @@ async function run(lines) {
 }
 
 if (typeof document !== "undefined") {
-    for (const name of ["marks", "lines", "lifetimes"]) {
+    for (const name of ["marks", "lines", "lifetimes", "writers"]) {
         const text = await (await fetch(new URL(`../../Scenarios/${name}.txt`, import.meta.url))).text();
         for (const [title, ...lines] of text.trim().split("\n\n").map((block) => block.split("\n"))) {
             test(title.slice(2), () => run(lines));
         }
     }
+
+    test("a logout ends the messages that disappear", async () => {
+        await Database.delete(account.user);
+        const device = new ScenarioDevice(await Database.open(account));
+        try {
+            for (const line of ["arrive bob bob m1", "arrive bob bob m2 60", "write bob m3"]) {
+                await device.play(line.split(" "));
+            }
+            await device.database.retire();
+            const left = (await device.database.entries("bob")).map(({ text, refused }) => [text, refused]);
+            same(left, [["m1", undefined], ["m3", "LOGGED_OUT"]]);
+        } finally {
+            device.database.close();
+        }
+    });
 
     test("a lost deletion is told once, and a refused request for a file ends the wait", async () => {
         await Database.delete(account.user);

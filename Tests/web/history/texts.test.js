@@ -2,8 +2,9 @@ import { utf8 } from "../../../Sources/Web/encryption/bytes.js";
 import { readContent } from "../../../Sources/Web/encryption/content.js";
 import { mentionedIn, spansOf, trimmed } from "../../../Sources/Web/history/markup.js";
 import { chosenBy, readPoll, toggleVote, writePoll } from "../../../Sources/Web/history/poll.js";
-import { isBarred, writersAfter } from "../../../Sources/Web/history/writers.js";
+import { isBarred, isOpenToMembers, writersAfter } from "../../../Sources/Web/history/writers.js";
 import { same, test } from "../suite.js";
+import { load } from "../vectors.js";
 
 /** @param {string} typed */
 const shown = (typed) =>
@@ -35,6 +36,15 @@ test("a person has one vote unless the poll allows several", () => {
     same(["2️⃣1️⃣1️⃣", "3️⃣", "👍"].map((reaction) => chosenBy(poll, reaction)), [[0], [], []]);
     same([toggleVote(poll, 1, "1️⃣"), toggleVote(poll, 0, "1️⃣")], ["2️⃣", ""]);
     same(toggleVote({ ...poll, allowsSeveral: true }, 1, "1️⃣"), "1️⃣2️⃣");
+});
+
+test("both clients let a member send the same", async () => {
+    const vectors = await load("members.json");
+    for (const list of ["open", "barred"]) {
+        const reactions = vectors[`${list}Reactions`].map((/** @type {string} */ text) => ({ type: "reaction", text }));
+        const others = vectors[list].map((/** @type {object} */ json) => readContent(utf8(JSON.stringify(json))));
+        same([...reactions, ...others].filter((content) => isOpenToMembers(content) !== (list === "open")), []);
+    }
 });
 
 test("who writes follows the group's order, and only an admin lifts the rule", () => {

@@ -5,7 +5,7 @@ extension RoostClient {
     /// A fact that the person must know. The description is an English sentence for them.
     public enum Notice: Codable, Hashable, Sendable, CustomStringConvertible {
         /// A contact has new keys. If `needsTrust` is set, messages wait for `trust(_:)`: for example if the contact
-        /// was verified, or the server has gone back. `explanation(of:)` says if it has.
+        /// was verified, the name was given out again, or the server has gone back. `explanation(of:)` says which.
         case newIdentity(user: String, needsTrust: Bool)
         /// The server hides or forges devices of a contact. Messages wait for `trust(_:)`.
         case devicesDiffer(user: String)
@@ -54,7 +54,8 @@ extension RoostClient {
             case .membersDiffer(let group, let user):
                 "the server shows you and \(user) different members of \(group): compare your lists"
             case .deviceAdded(let device) where DeviceID(device).isRecoveryCode:
-                "a recovery code was made, which can read your chats: replace it if that was not you"
+                "a recovery code was made, which can read your chats: replace it if that was not you. "
+                    + "This device saves a backup for it only after you have confirmed it"
             case .deviceAdded(let device):
                 "device \(device) was added and can read your messages: remove it if it is not yours"
             case .deviceIdle(let device, let time): "device \(device) will be removed unless you use it before \(time)"

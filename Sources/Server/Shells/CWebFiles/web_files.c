@@ -6,6 +6,8 @@
 static const struct roost_web_file files[] = {
 #define FILE_PATH "../../../Web/account/account.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/account/renewal.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/account/sign-on.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/api/api.js"
@@ -231,6 +233,8 @@ static const struct roost_web_file files[] = {
 #define FILE_PATH "../../../Web/history/markup.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/history/messages.js"
+#include "file.h"
+#define FILE_PATH "../../../Web/history/new-writers.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/history/own-messages.js"
 #include "file.h"

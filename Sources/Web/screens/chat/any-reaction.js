@@ -1,6 +1,7 @@
 import { openForm } from "../../elements/dialogs.js";
 import { make, refill } from "../../elements/make.js";
 import { field, selection } from "../../elements/parts.js";
+import { isOneEmoji } from "../../history/writers.js";
 import { t } from "../../languages/text.js";
 import { emojiButtons, mostUsed } from "./emoji.js";
 
@@ -25,14 +26,6 @@ const sets = [
     { text: t("Leisure and travel"), emoji: emojiIn([0x1f380, 0x1f3fa], [0x1f93f, 0x1f94f], [0x1f680, 0x1f6c5]) },
     { text: t("Things and signs"), emoji: emojiIn([0x1f4a0, 0x1f53d], [0x1f9e0, 0x1f9ff], [0x2600, 0x2b55]) },
 ];
-
-/**
- * Flags, families and skin tones consist of several characters.
- *
- * @param {string} text
- */
-const isOneEmoji = (text) => [...new Intl.Segmenter().segment(text)].length === 1
-    && /[\p{Extended_Pictographic}\p{Regional_Indicator}]|\u20e3/u.test(text);
 
 /** @param {(emoji: string) => Promise<unknown>} react */
 export function chooseReaction(react) {

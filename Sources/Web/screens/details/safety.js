@@ -18,7 +18,7 @@ import { explain, fullDate } from "../../wording/words.js";
 const asked = new Map();
 
 /** @param {Home} home @param {string} chat */
-const waitingIn = (home, chat) => new Map(home.client.trust.waiting).get(chat) ?? "";
+const waitingIn = (home, chat) => home.client.trust.waiting?.find(([user]) => user === chat)?.[1] ?? "";
 
 /** @param {Home} home @param {string} chat */
 async function agreeAsAsked(home, chat) {
@@ -61,23 +61,45 @@ export async function compareSafetyNumber(home, user) {
             button(t("They are the same"), () => answer(true), "btn main")));
 }
 
+/** @param {Home} home @param {string} chat A group leaves such a member out, so it asks too. */
+const newHolderIn = (home, chat) =>
+    home.membersOf(chat).find(({ user }) => home.client.trust.held.get(user) === "newHolder")?.user;
+
 /** @param {Home} home @param {string} chat */
-export const holdOf = (home, chat) =>
-    (home.known.get(chat)?.hasNewHolder ? "newHolder" : home.client.trust.held.get(chat) ?? "");
+export function holdOf(home, chat) {
+    const member = newHolderIn(home, chat);
+    if (member) return `newHolder ${member}`;
+    return home.known.get(chat)?.hasNewHolder ? "newHolder" : home.client.trust.held.get(chat) ?? "";
+}
+
+/** @param {Home} home @param {string} user The page may have heard of the release before the device. */
+async function agreeToHolder(home, user) {
+    // This fetches the keys. If it fails, the device asks when it has them.
+    if (!waitingIn(home, user)) await home.client.safetyNumber(user).catch(() => {});
+    if (home.client.trust.held.get(user) === "newHolder") {
+        if (!asked.get(user)) asked.set(user, waitingIn(home, user));
+        await agreeAsAsked(home, user);
+    }
+    home.learn(user, { ...home.known.get(user), hasNewHolder: false });
+}
 
 /**
  * The question that takes the composer's place while messages to a chat are held; undefined if there is none.
  *
  * @param {Home} home
  * @param {string} chat
+ * @returns {HTMLElement | undefined}
  */
 export function drawHold(home, chat) {
+    const member = newHolderIn(home, chat);
+    if (member) return drawHold(home, member);
     const name = home.titleOf(chat);
     const hold = holdOf(home, chat);
-    const known = home.known.get(chat);
-    if (!["", "noKeys", "newHolder"].includes(hold) && !asked.has(chat)) asked.set(chat, waitingIn(home, chat));
-    const agree = () =>
-        (hold === "newHolder" ? home.learn(chat, { ...known, hasNewHolder: false }) : agreeAsAsked(home, chat));
+    const releasedAtMs = home.client.trust.waiting?.find(([user]) => user === chat)?.[2]
+        || home.known.get(chat)?.releasedAtMs;
+    const isAboutKeys = hold === "newHolder" ? waitingIn(home, chat) : !["", "noKeys"].includes(hold);
+    if (isAboutKeys && !asked.has(chat)) asked.set(chat, waitingIn(home, chat));
+    const agree = () => (hold === "newHolder" ? agreeToHolder : agreeAsAsked)(home, chat);
     /** @param {string} title @param {string} text @param {...HTMLElement} buttons */
     const question = (title, text, ...buttons) => make("section", { class: "ask", "aria-labelledby": "hold-title" },
         make("h2", { id: "hold-title" }, title), make("p", {}, text),
@@ -85,7 +107,7 @@ export function drawHold(home, chat) {
     switch (hold) {
         case "newHolder":
             return question(t("This may be another person"), t("The account {name} was deleted, and its name was given "
-                + "out again on {date}.", { name: chat, date: fullDate(known.releasedAtMs) }));
+                + "out again on {date}.", { name: chat, date: fullDate(releasedAtMs) }));
         case "newIdentity":
             return question(t("Is this still {name}?", { name }),
                 t("Your safety number has changed. That "
