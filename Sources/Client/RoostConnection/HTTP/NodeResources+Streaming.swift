@@ -47,8 +47,8 @@ extension NodeResources {
     ) async throws -> HTTPAnswer? {
         let url = "\(address)\(request.uri)"
         return try await openSocket().executeThenClose { inbound, outbound in
-            try await outbound.write(.head(request))
-            try await outbound.write(.end(nil))
+            // The head is the whole request. A second write would fail if the node has answered and closed by then.
+            try await outbound.write(contentsOf: [.head(request), .end(nil)])
             let answer: HTTPAnswer = try await NodeResources.answer(from: inbound, url: url, head: head, read: read)
             return answer.isSuccess ? nil : answer
         }
