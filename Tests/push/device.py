@@ -6,7 +6,7 @@ import json
 import os
 
 from harness.http_client import request
-from harness.waiting import PATIENCE
+from harness.waiting import PATIENCE, wait_for
 
 from .services import encode
 
@@ -66,10 +66,21 @@ class Device:
             yield socket
 
     def send(self, *recipients, **fields):
-        with self.session() as socket:
-            for to in recipients:
-                socket.send(json.dumps({"send": {"to": to, "body": "aGk=", **fields}}))
-                frame(socket, "sent")
+        """Tries again if a stream could not be opened, as for some seconds after a region's return."""
+        left = list(recipients)
+
+        def attempt():
+            with self.session() as socket:
+                while left:
+                    socket.send(json.dumps({"send": {"to": left[0], "body": "aGk=", **fields}}))
+                    while "sent" not in (answer := json.loads(socket.recv(PATIENCE))):
+                        if error := answer.get("error"):
+                            assert error["code"] == "UNAVAILABLE" and "try again" in error["text"], answer
+                            return False
+                    del left[0]
+            return True
+
+        wait_for(f"the messages to {recipients}", attempt, 0.5)
 
 
 def take(socket, read=False):
