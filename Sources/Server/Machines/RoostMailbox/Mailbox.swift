@@ -439,8 +439,7 @@ public struct Mailbox: Sendable {
             let isHeld = streams.values[place].pending.last.map { $0.number > watermark } ?? false
             // The device's own mark, not the floor: another owner may have missed the deletion too.
             let hasSkipped = streams.values[place].skippedUpTo > streams.values[place].mark(of: .device(device))
-            let hasLostEnd: Bool =
-                LostEnd(of: streams.values[place], streams.keys[place], for: device, receipts: receipts) != nil
+            let hasLostEnd: Bool = streams.values[place].lostEnd(streams.keys[place], for: device) != nil
             guard hasSkipped || hasLostEnd || isHeld && !streams.values[place].isHeldBack else { continue }
             result.append((streams.keys[place], streams.values[place]))
         }

@@ -78,9 +78,7 @@ import Testing
         store(8, by: phone, on: key)
         _ = confirm()
         _ = mailbox.acknowledge(key, from: sender, by: .deleted, upTo: 8, freed: &freed)
-        #expect(
-            mailbox.streams[key].flatMap { LostEnd(of: $0, key, for: tablet, receipts: ReceiptTable()) }?.numbers
-                == LostNumbers(from: 1, upTo: 8))
+        #expect(mailbox.streams[key]?.lostEnd(key, for: tablet) == LostNumbers(from: 1, upTo: 8))
         #expect(mailbox.backlog(of: tablet).map(\.key) == [key] && mailbox.backlog(of: phone).isEmpty)
     }
 

@@ -160,9 +160,7 @@ package struct AccountEntry: Sendable {
     }
 
     private func welcome(_ new: Subscription, slot: Slot, wallTime: WallTime, into actions: inout [ShardAction]) {
-        let backlog: [BacklogStream] = mailbox.backlog(of: new.device).map {
-            $1.backlog($0, of: new.device, receipts: mailbox.receipts)
-        }
+        let backlog: [BacklogStream] = mailbox.backlog(of: new.device).map { $1.backlog($0, of: new.device) }
         actions.reply(.subscribed(backlog), to: new)
         // An earlier hint may have been lost, and the gateway does not say whether it hides the user.
         if presence != nil { actions.reply(.settingsChanged(sharesReads: sharesReads, isOpen: isOpen), to: new) }
@@ -209,7 +207,7 @@ package struct AccountEntry: Sendable {
     mutating func offer(_ released: Set<StreamKey>, to index: Int, into actions: inout [ShardAction]) -> Bool {
         let device: DeviceID = subscriptions[index].device
         let backlog: [BacklogStream] = mailbox.backlog(of: device).compactMap { key, stream in
-            released.contains(key) ? stream.backlog(key, of: device, receipts: mailbox.receipts) : nil
+            released.contains(key) ? stream.backlog(key, of: device) : nil
         }
         guard !backlog.isEmpty else { return false }
         sortArrivals()
@@ -350,11 +348,11 @@ package typealias FreshMessages = (batch: ReplicaRequest.Replicate, appended: [I
 
 extension InboundStream {
     /// The stream's entry in a device's backlog.
-    func backlog(_ key: StreamKey, of device: DeviceID, receipts: ReceiptTable) -> BacklogStream {
+    func backlog(_ key: StreamKey, of device: DeviceID) -> BacklogStream {
         let watermark = watermark(of: device)
         // The backlog must not wait for messages that are held back, or for the last ones if the device missed them.
         let last: StreamNumber = isHeldBack || hasMissed(device) && pending.isEmpty ? watermark : lastReadable
-        let top: StreamNumber = LostEnd(of: self, key, for: device, receipts: receipts)?.numbers.upTo ?? last
+        let top: StreamNumber = lostEnd(key, for: device)?.upTo ?? last
         return BacklogStream(key: key, sender: sender, watermark: watermark, top: top)
     }
 }

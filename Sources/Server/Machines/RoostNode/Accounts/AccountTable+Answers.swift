@@ -128,16 +128,11 @@ extension AccountTable {
     private func noticeOfLostEnd(
         of stream: InboundStream, _ fetch: ReplicaRequest.Fetch
     ) -> GatewayReply.Fetched.Message? {
-        guard let device = fetch.device, let index = index(of: fetch.user),
-            let end = LostEnd(of: stream, fetch.key, for: device, receipts: self[index].mailbox.receipts),
-            end.numbers.upTo >= fetch.from
-        else { return nil }
-        let origin: MessageOrigin? = end.original.map {
-            MessageOrigin(author: fetch.user, to: $0.reader, key: $0.stream, number: end.numbers.upTo)
+        guard let device = fetch.device, let end = stream.lostEnd(fetch.key, for: device), end.upTo >= fetch.from else {
+            return nil
         }
         return .init(
-            number: end.numbers.upTo, lostFrom: max(end.numbers.from, fetch.from), sentAt: 0,
-            body: MessageContent(MessageHeader(kind: .expired, origin: origin), body: []).bytes)
+            number: end.upTo, lostFrom: max(end.from, fetch.from), sentAt: 0, body: MessageContent.expired.bytes)
     }
 
     /// Completes that answer with the bodies read from the log, leaving out unreadable ones.

@@ -67,12 +67,10 @@ struct SecondDeviceLossTests {
     }
 
     @Test(arguments: [1, 3], [0, 3] as [StreamNumber])
-    func `the author's hears of lost copies, and to whom they went`(nodes: Int, stored: StreamNumber) throws {
+    func `the author's gets no notice, whose ack would hide lost copies`(nodes: Int, stored: StreamNumber) throws {
         var world = try World(nodes: nodes, stored: stored)
         let messages = world.drain(world.ann, 2)
-        let notice = try #require(messages.last)
-        #expect(notice.number == 3 && notice.lostFrom == 2 && notice.content.header.kind == .expired)
-        #expect(notice.content.header.origin?.to == Address(world.bob))
+        #expect(messages.map(\.number) == [1])
         let later = world.drain(world.ann, 2) + world.drain(world.ann, 1)
         #expect(later.isEmpty)
     }
