@@ -38,9 +38,13 @@ public struct FairQueue<Client: Equatable & Sendable, Element: Sendable>: Sendab
         let last = entries.last { $0.client == client }
         entries.append(Entry(client: client, element: element, turn: (last?.turn ?? turn) + 1))
         guard entries.count > countMax else { return nil }
-        // If several clients have the same number, the one with the newest element loses it.
-        let longest = entries.indices.max { (length(of: $0), $0) < (length(of: $1), $1) }
-        return longest.map { entries.remove(at: $0).element }
+        // Among clients with the same number the newest element goes, but half of the places are for proven ones.
+        let isProven: [Bool] = entries.map { proven.contains($0.client) }
+        let sparesProven: Bool = isProven.count { $0 } <= countMax / 2
+        let ranks: [(Int, Int, Int)] = entries.indices.map {
+            (length(of: $0), sparesProven && isProven[$0] ? 0 : 1, $0)
+        }
+        return ranks.max { $0 < $1 }.map { entries.remove(at: $0.2).element }
     }
 
     /// Notes whether a client's last request was proper. Such clients get every second turn, however many others wait.

@@ -126,6 +126,8 @@ final class HashingThreads: Sendable {
                 state.running += 1
                 return (true, nil)
             }
+            // A device has shown its token. One that guesses gets to the idle threads, where that does not count.
+            if case .low = priority, case .device = job.client { state.setProven(job.client, true) }
             return (false, state.add(job))
         }
         refused?.waiter.resume(returning: .failure(overload))

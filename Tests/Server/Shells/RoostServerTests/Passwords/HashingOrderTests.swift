@@ -95,6 +95,20 @@ struct HashingOrderTests {
         }
     }
 
+    @Test func `a device with its token is served next, although many addresses fill the queue`() async throws {
+        machine.with { $0.heldHashes = 0..<1 }
+        try await machine.run { hasher in
+            for client in 1...20 as ClosedRange<UInt32> { start(client, at: hasher) }
+            try await wait { refused.count == 11 && begun.count == 1 }
+            let (password, name) = (try #require(Password("known")), try #require(UserName("ann")))
+            let known = Task { try await hasher.matches(password, nil, for: .device(name, 1)) }
+            try await wait { refused.count == 12 }
+            machine.with { $0.heldHashes = 0..<0 }
+            _ = try await known.value
+            #expect(begun[1] == "known")
+        }
+    }
+
     @Test func `a client that has mistyped twice goes before a flood`() async throws {
         try await machine.run { hasher in
             for client in [1, 9] as [UInt32] { try await guess(client, times: 2, at: hasher) }
