@@ -1,5 +1,8 @@
 import Logging
 import Metrics
+import RoostCore
+import RoostServerCore
+import RoostTransport
 import Synchronization
 
 /// Records what operators do on this node: in its log at once, and in the cluster as soon as that has a majority. No
@@ -9,11 +12,13 @@ final class AuditTrail: Sendable {
     /// The requests of this time share one write.
     private static let pause = Duration.milliseconds(200)
     private static let retryPause = Duration.seconds(1)
+    private static let refusalRate: Rate = Rate(burst: 30, interval: .seconds(3600))
 
     /// The name of this node.
     let node: String
     private let logger: Logger
     private let waiting = Mutex<[AuditEntry]>([])
+    private let refusals = Mutex<TokenBucket>(TokenBucket())
     private let arrivals = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     private let dropped = Counter(label: "roost_audit_entries_dropped_total")
 
@@ -27,10 +32,19 @@ final class AuditTrail: Sendable {
     /// The entries that the cluster does not have yet.
     var unstored: [AuditEntry] { waiting.withLock { $0 } }
 
-    func record(_ entry: AuditEntry) {
+    /// Many refusals go only to the log: a token that only reads must not push other entries out of the cluster's list.
+    func recordRefusal(_ entry: AuditEntry) {
+        if refusals.withLock({ $0.take(Self.refusalRate, now: .now) }) == nil { record(entry) } else { log(entry) }
+    }
+
+    private func log(_ entry: AuditEntry) {
         logger.notice(
             "operator: \(entry.request)\(entry.details.isEmpty ? "" : " ")\(entry.details)",
             metadata: ["by": "\(entry.by ?? "-")", "address": "\(entry.from)", "status": "\(entry.status)"])
+    }
+
+    func record(_ entry: AuditEntry) {
+        log(entry)
         waiting.withLock { entries in
             if entries.count < Self.waitingMax { entries.append(entry) } else { dropped.increment() }
         }

@@ -35,11 +35,19 @@ final class AdminResponder: HTTPResponder {
     }
 
     func respond(to request: Request, context: ResourceContext) async throws -> Response {
+        let head: HTTPRequest = request.head
         var response: Response
         do {
             let hasTLS: Bool = await encryption.secures(request.head, from: context.clientAddress, on: context.channel)
-            let caller: AdminCaller = try operators.caller(of: request.head, at: context.localAddress, hasTLS: hasTLS) {
-                readToken.matches($0) ? .reader : door.holder(of: $0)
+            func check() throws(Denial) -> AdminCaller {
+                try operators.caller(of: head, at: context.localAddress, hasTLS: hasTLS, holder: holder)
+            }
+            var request: Request = request
+            let caller: AdminCaller = try check()
+            if case .manager = caller, !head.onlyReads {
+                // A slow body must not outlast the login.
+                _ = try await request.collectBody(upTo: context.maxUploadSize)
+                _ = try check()
             }
             response =
                 switch caller {
@@ -50,16 +58,26 @@ final class AdminResponder: HTTPResponder {
                 }
         } catch let refusal as Denial {
             response = Response(refusal)
+            if refusal == .notAllowed {
+                let name: String? = if case .manager(let name) = holder(head.shownToken ?? "") { name } else { nil }
+                audit.recordRefusal(
+                    AuditEntry(
+                        head, by: name, body: Data(), status: response.status.code, from: context.clientAddress,
+                        node: audit.node))
+            }
         }
         response.headers[.cacheControl] = response.headers[.cacheControl] ?? "no-store"
         response.headers[.xContentTypeOptions] = "nosniff"
         return request.method == .head ? response.createHeadResponse() : response
     }
 
+    private func holder(_ token: String) -> AdminCaller? { readToken.matches(token) ? .reader : door.holder(of: token) }
+
     private func record(
         _ request: Request, of caller: AdminCaller, as name: String?, _ context: ResourceContext
     ) async throws -> Response {
-        guard AuditEntry.isDue(for: request.head), resources.withLock({ $0 != nil }) else {
+        guard AuditEntry.isDue(for: request.head) || Self.beginsExport(request), resources.withLock({ $0 != nil })
+        else {
             return try await forward(request, of: caller, context)
         }
         var request: Request = request
@@ -85,6 +103,12 @@ final class AdminResponder: HTTPResponder {
         }
         guard let resources = resources.withLock({ $0 }) else { return Response(Self.starting) }
         return try await resources.respond(to: request, context: context)
+    }
+
+    /// A search for one letter gives nearly everybody too. Later pages would push all else out of the record.
+    private static func beginsExport(_ request: Request) -> Bool {
+        request.uri.path.split(separator: "/") == ["admin", "v1", "users"]
+            && request.uri.queryParameters["cursor"].flatMap { Int($0) } ?? 0 == 0
     }
 
     /// The overview is the only readable resource that can name a person.
