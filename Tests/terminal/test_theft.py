@@ -134,7 +134,7 @@ def test_a_login_on_its_way_does_not_outlast_the_password(scene):
     assert len(list(results)) == 3 and scene.operate("show")["devices"] == []
 
 
-@pytest.mark.parametrize("line", ["DELETE /v1/me", "POST /v1/invitations"])
+@pytest.mark.parametrize("line", ["DELETE /v1/me", "POST /v1/invitations", "PATCH /v1/me"])
 def test_a_slow_request_does_not_outlast_its_login(scene, line):
     login, body = scene.log_in().json(), json.dumps({"password": FIRST}).encode()
     slow = http.client.HTTPConnection(scene.node.url.removeprefix("http://"), timeout=PATIENCE)

@@ -42,6 +42,24 @@ struct PasswordCheck: Sendable {
         guard matches else { throw .wrongCredentials }
     }
 
+    /// Throws unless the rules allow all these deeds to a logged-in device, which may have `shown` further proofs.
+    func allow(
+        _ deeds: [Deed], to caller: AccountAccess.Caller, password: String?, shown: Set<Proof> = []
+    ) async throws(Denial) {
+        var proofs: Set<Proof> = shown.union([.login])
+        if deeds.contains(where: { $0.verdict(on: proofs) == .needsPassword }) {
+            try await confirm(password, of: caller)
+            proofs.insert(.password)
+        }
+        for deed in deeds {
+            switch deed.verdict(on: proofs) {
+            case .allowed: break
+            case .unlessProtected: try await access.registers.allowEndingRecoveryCode(of: caller.name)
+            case .needsPassword, .refused: throw .wrongCredentials
+            }
+        }
+    }
+
     /// Throws unless a logged-in device has sent its account's password. Each device has its own attempts: guesses
     /// elsewhere cannot block the owner.
     func confirm(_ password: String?, of caller: AccountAccess.Caller) async throws(Denial) {

@@ -34,7 +34,7 @@ extension AccountAccess {
         return Caller(account: account, device: token.device)
     }
 
-    /// The caller with its present account. A slow body or a password's hash can outlast a login.
+    /// The caller with its present account. Slow work, such as a password's hash, can outlast a login.
     func renewed(_ caller: Caller) async throws(Denial) -> Caller {
         guard let account = try await account(named: caller.name),
             account.devices.contains(where: { $0.id == caller.device })

@@ -41,7 +41,14 @@ package struct Route {
         var allowed: [HTTPRequest.Method] = handlers.map(\.0)
         // The router answers HEAD by itself wherever there is a GET.
         if allowed.contains(.get) { allowed.append(.head) }
-        for (method, handler) in handlers { router.on(RouterPath(path), method: method, use: handler) }
+        for (method, handler) in handlers {
+            router.on(RouterPath(path), method: method) { request, context -> Response in
+                // Before the handler checks the token: a thief could hold a body back until after a logout.
+                var request: Request = request
+                if method != .get { _ = try await request.collectBody(upTo: context.maxUploadSize) }
+                return try await handler(request, context)
+            }
+        }
         let refusal: Denial = refusal(allowing: allowed)
         for method in Route.methods where !allowed.contains(method) {
             router.on(RouterPath(path), method: method) { _, _ -> Response in throw refusal }

@@ -124,7 +124,7 @@ struct KeyResources: ClientFeature {
         let cost = (entries.count + KeyResources.entriesPerChange - 1) / KeyResources.entriesPerChange
         try await access.limits.counting(.chain, KeyResources.limitKey(caller), count: cost) {
             () async throws(Denial) in
-            try await append(entries, at: index, cost: cost, access.renewed(caller), password: body.password)
+            try await append(entries, at: index, cost: cost, caller, password: body.password)
         }
         return Response(status: .noContent)
     }
@@ -144,19 +144,26 @@ struct KeyResources: ClientFeature {
         for device in next.devices where stored?.device(device.id) == nil {
             guard isLoggedIn(device.id) || mayBeLost || device.id.isRecoveryCode else { throw .unknownDevice }
         }
+        // A device that was logged out stays in the chain until another one removes it.
+        for entry in entries where entry.change != .remove && stored != next {
+            var proofs: Set<Proof> = [(stored ?? next).proof(of: entry.signer)]
+            if isLoggedIn(entry.signer) { proofs.insert(.login) }
+            if mayBeLost { proofs.insert(.restore) }
+            guard Deed.addToChain.verdict(on: proofs) == .allowed else {
+                throw .badKeys("the device that has signed an entry is logged out: use another one")
+            }
+        }
         guard next.devices.count(where: { $0.id.isRecoveryCode }) <= 1 else {
             throw .badKeys("a chain lists one recovery code: remove the old one first")
         }
-        // The signature of the recovery code counts as the password: it can set one, or came with a new login.
-        let needsPassword: Bool = entries.contains {
-            $0.device.isRecoveryCode
-                || !$0.signer.isRecoveryCode && $0.device != caller.device && removed.contains($0.device)
+        let ofCode: [Deed] = entries.filter(\.device.isRecoveryCode).map { $0.change == .remove ? .endCode : .makeCode }
+        let endings: [ChainEntry] = entries.filter { $0.device != caller.device && removed.contains($0.device) }
+        var shown: Set<Proof> = mayBeLost && password == nil ? [.restore] : []
+        if let first = endings.first, endings.allSatisfy(\.signer.isRecoveryCode) {
+            shown.insert((stored ?? next).proof(of: first.signer))
         }
-        let endsCode: Bool = entries.contains { $0.device.isRecoveryCode && $0.change == .remove }
-        if endsCode { try await access.registers.allowEndingRecoveryCode(of: caller.name) }
-        if needsPassword, !mayBeLost || password != nil {
-            try await passwords.confirm(password, of: caller)
-        }
+        let deeds: [Deed] = ofCode + endings.map { _ in .endDevice }
+        try await passwords.allow(deeds, to: caller, password: password, shown: shown)
         // A chain begins only once, and a repeated request changes nothing.
         if let stored, stored != next, let last = entries.last {
             try await access.countChange(last, of: stored, cost: cost, by: caller)
@@ -166,7 +173,9 @@ struct KeyResources: ClientFeature {
             // Connected clients may still encrypt for the name's former holder.
             try await keys.announceIdentity(of: caller.name, first: first)
         }
-        if endsCode, next.recoveryCode == nil { try await access.registers.empty(.backup, of: caller.name) }
+        if deeds.contains(.endCode), next.recoveryCode == nil {
+            try await access.registers.empty(.backup, of: caller.name)
+        }
         // Last: if this fails, the client repeats the request, and the entries are found in the chain.
         for device in removed {
             do throws(Denial) {
@@ -213,8 +222,7 @@ struct KeyResources: ClientFeature {
         } catch {
             throw Denial(error)
         }
-        try await passwords.confirm(body.password, of: caller)
-        try await access.registers.allowEndingRecoveryCode(of: caller.name)
+        try await passwords.allow([.beginIdentity], to: caller, password: body.password)
         let password = caller.account.password
         let change = AccountChange.setPassword(from: password, to: password, keepingOnly: caller.device)
         try await access.limits.counting(.chain, KeyResources.limitKey(caller), count: KeyResources.identityCost) {

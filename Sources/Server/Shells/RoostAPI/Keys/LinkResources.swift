@@ -69,9 +69,7 @@ struct LinkResources: ClientFeature {
         guard tag.count == DeviceLink.tagByteCount else {
             throw .badKeys("answer has \(DeviceLink.tagByteCount) bytes")
         }
-        guard let stored = try await keys.keysToChange(of: caller.name), stored.device(caller.device) != nil else {
-            throw .noKeys
-        }
+        try caller.linked(in: await keys.keysToChange(of: caller.name))
         try await keys.change(caller.name, .answer(device, tag))
     }
 }

@@ -17,7 +17,7 @@ struct LinkedDevices: Sendable {
         guard device != caller.device, caller.account.devices.contains(where: { $0.id == device }),
             try await all(of: caller.name).contains(device)
         else { return }
-        try await passwords.confirm(try await password(), of: caller)
+        try await passwords.allow([.endDevice], to: caller, password: try await password())
     }
 
     /// Throws unless a device may get a new token. One that is linked, or has asked to be, must send its present token

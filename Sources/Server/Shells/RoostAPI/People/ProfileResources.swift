@@ -159,7 +159,7 @@ struct ProfileResources: ClientFeature {
         let caller = try await access.caller(of: request, share: .device)
         let body = try await RequestBody.decode(NewPassword.self, request, context)
         let new = try Password(new: body.newPassword)
-        try await passwords.confirm(body.password, of: caller)
+        try await passwords.allow([.setPassword], to: caller, password: body.password)
         let record = try await passwords.passwords.newRecord(of: new, client: .device(caller.name, caller.device))
         try await access.change(
             caller.name,
@@ -175,8 +175,7 @@ struct ProfileResources: ClientFeature {
         let caller = try await access.bearer(of: request, share: .device)
         guard caller.account.state != .disabled else { throw Denial.accountDisabled }
         let body = try await RequestBody.decode(Confirmation.self, request, context)
-        try await passwords.confirm(body.password, of: caller)
-        try await access.registers.allowEndingRecoveryCode(of: caller.name)
+        try await passwords.allow([.deleteAccount], to: caller, password: body.password)
         try await ending.end(caller.name)
         return Response(status: .noContent)
     }

@@ -70,9 +70,7 @@ struct ChatBackupResources: ClientFeature {
         let files: [FileID] = try parts + Self.list(body.attachments, "attachments") { FileID($0) }
         let removed: [[UInt8]] = try Self.list(body.remove, "remove") { Base64URL.decode($0.utf8) }
         let dropped: [DeviceID] = try Self.list(body.drop, "drop") { DeviceID($0) }
-        guard let published = try await keys.keys(of: caller.name), published.device(caller.device) != nil else {
-            throw Denial.noKeys
-        }
+        let published: PublishedKeys = try caller.linked(in: await keys.keys(of: caller.name))
         guard let code = published.recoveryCode?.id, code == DeviceID(body.code) else {
             throw Denial.changedMeanwhile
         }

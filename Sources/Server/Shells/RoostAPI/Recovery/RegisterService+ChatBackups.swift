@@ -21,7 +21,7 @@ extension RegisterService {
         return try ChatBackups(stored: value)
     }
 
-    /// Throws if a device has set the password lately. Its thief must not be able to end the owner's way back.
+    /// Throws if a device has set the password lately.
     func allowEndingRecoveryCode(of user: UserName) async throws(Denial) {
         let (end, now) = (try await chatBackups(of: user).protectedUntil, ExpiryClock.now)
         guard now < end else { return }

@@ -31,17 +31,19 @@ struct SignedPasswords: ClientFeature {
             throw Denial.wrongCredentials
         }
         let client: LimitKey = .address(context.clientAddress.limitKey)
-        let published: PublishedKeys? = try await keys.keys(of: name)
-        guard let signer = published?.device(id), let account = try await access.account(named: name), account.isPerson
+        guard let published = try await keys.keys(of: name), let signer = published.device(id),
+            let account = try await access.account(named: name), account.isPerson
         else {
             try access.limits.take(.login, .login(name, from: context.clientAddress.limitKey))
             throw Denial.wrongCredentials
         }
         try access.limits.take(.login, .knownDevice(name, id, from: context.clientAddress.limitKey))
+        var proofs: Set<Proof> = [published.proof(of: id)]
         if !id.isRecoveryCode {
             // A device that was logged out can still be in the chain.
             let caller = try await access.caller(of: request, share: .device)
             guard caller.name == name, caller.device == id else { throw Denial.wrongCredentials }
+            proofs.insert(.login)
         }
         guard !account.password.isTakenBack else { throw Denial.codeEnded }
         // Somebody whom the provider no longer admits must not get in by a password.
@@ -58,8 +60,8 @@ struct SignedPasswords: ClientFeature {
             throw Denial.wrongCredentials
         }
         guard account.state == .active else { throw Denial.accountDisabled }
-        if signer.isEndedCode {
-            // Clients come here before they open the backups. The owner gets through with the present password.
+        guard Deed.setPassword.verdict(on: proofs) == .allowed else {
+            // Clients come here with an ended code before they open the backups. The owner has the present password.
             do throws(Denial) {
                 let tries: LimitKey = .login(name, from: context.clientAddress.limitKey)
                 try await passwords.check(text, account.password, counting: tries, client: client)
@@ -69,7 +71,7 @@ struct SignedPasswords: ClientFeature {
             return Response(status: .noContent)
         }
         let record = try await passwords.passwords.newRecord(of: try Password(new: text), client: client)
-        if published?.recoveryCode != nil {
+        if published.recoveryCode != nil {
             try await access.registers.updateChatBackups(of: name) { all in
                 if id.isRecoveryCode { return all.endProtection(at: ExpiryClock.now) }
                 all.protectedUntil = WallClock.now + SignedPasswords.protection

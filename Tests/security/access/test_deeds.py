@@ -1,0 +1,62 @@
+"""Each cell of the manual's table of proofs, on a real node."""
+
+import re
+
+import pytest
+
+from harness import build
+
+from .holders import NEW, PASSWORD, REMOVE, SIGNED, Account
+
+pytestmark = pytest.mark.needs("openssl")
+SECTION = (build.ROOT / "Sources/Docs/Run/Security.md").read_text().split("## What each proof may do")[1]
+HEAD, _, *ROWS = ([cell.strip() for cell in line.split("|")[1:-1]] for line in SECTION.split("\n\n")[1].splitlines())
+TABLE = {proof: {row[0]: row[column] for row in ROWS} for column, proof in enumerate(HEAD) if proof}
+DEEDS = [row[0] for row in ROWS]
+
+
+def does(holder, deed):
+    return bool(getattr(holder, re.sub(r"\W", "_", deed))())
+
+
+def possible(holder):
+    return [deed for deed in DEEDS if does(holder, deed)]
+
+
+@pytest.mark.parametrize("proof", TABLE)
+def test_a_proof_does_what_its_column_says(site, proof):
+    for deed, cell in TABLE[proof].items():
+        assert does(Account(site).holders[proof], deed) == (cell == "yes"), deed
+        if cell not in ("yes", "no"):
+            assert cell == "with the password" and does(Account(site).holders[proof].also(secret=PASSWORD), deed), deed
+
+
+@pytest.mark.parametrize("proof", [proof for proof in TABLE if proof != "operator"])
+@pytest.mark.parametrize("end", ["owner", "take-back", "disable", "delete"])
+def test_an_ended_proof_does_nothing(site, proof, end):
+    account = Account(site)
+    if end == "owner":
+        assert account.owner.append((REMOVE, account.laptop), (REMOVE, account.code))
+        assert account.owner.set_the_password()
+    elif end == "take-back":
+        account.take_back()
+    else:
+        account.operate(end)
+    assert possible(account.holders[proof]) == []
+
+
+def test_a_device_that_is_logged_out_but_still_in_the_chain_does_nothing(site):
+    account = Account(site)
+    account.operate(f"devices/{account.laptop.id}/log-out")
+    assert possible(account.holders["linked device"].also(device=account.login)) == []
+
+
+@pytest.mark.parametrize("deed", DEEDS[-3:])
+@pytest.mark.parametrize("winner", ["recovery code", "reset link"])
+def test_a_password_that_a_device_has_set_leaves_the_way_back(site, deed, winner):
+    account = Account(site)
+    device = account.holders["linked device"]
+    assert device.set_the_password()
+    assert not does(device.also(secret=SIGNED), deed)
+    assert account.holders[winner].also(secret=account.operate("reset")["code"]).set_the_password()
+    assert does(device.also(secret=NEW if winner == "reset link" else SIGNED), deed)
