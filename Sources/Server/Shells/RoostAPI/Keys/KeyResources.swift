@@ -30,6 +30,8 @@ struct KeyResources: ClientFeature {
         var prekeys: [DevicePrekey]?
         /// `true` or left out.
         let deleted: Bool?
+        /// When the name was last given out again, before this account got it.
+        let releasedAtMs: UInt64?
     }
 
     struct NewEntries: Decodable {
@@ -93,11 +95,12 @@ struct KeyResources: ClientFeature {
         if from > length, name != caller.name, await keys.areFromBackup([caller.device], of: caller, for: name) {
             length = from
         }
+        let released: WallTime? = account == nil || name == caller.name ? nil : try await access.releaseTime(of: name)
         return Keys(
             user: name.text, identity: Data(published.identity), head: published.recent.last.map { Data($0.hash) },
             length: length, from: from, entries: entries.map { Data($0.bytes) },
             prekeys: isComplete ? KeyResources.prekeys(published, account?.devices ?? []) : nil,
-            deleted: account == nil ? true : nil)
+            deleted: account == nil ? true : nil, releasedAtMs: released?.milliseconds)
     }
 
     /// The prekeys of devices that are listed and logged in. Nobody should write to others.
@@ -144,8 +147,9 @@ struct KeyResources: ClientFeature {
         for device in next.devices where stored?.device(device.id) == nil {
             guard isLoggedIn(device.id) || mayBeLost || device.id.isRecoveryCode else { throw .unknownDevice }
         }
-        // A device that was logged out stays in the chain until another one removes it.
-        for entry in entries where entry.change != .remove && stored != next {
+        // A device that was logged out stays in the chain until another one removes it. A linked one may pass its
+        // entries on, because it could sign them itself.
+        for entry in entries where entry.change != .remove && (stored ?? next).device(caller.device) == nil {
             var proofs: Set<Proof> = [(stored ?? next).proof(of: entry.signer)]
             if isLoggedIn(entry.signer) { proofs.insert(.login) }
             if mayBeLost { proofs.insert(.restore) }
