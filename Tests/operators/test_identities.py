@@ -66,6 +66,9 @@ def test_messages_to_a_former_holder_wait_for_the_person(start_cluster, person, 
         ready(later)
         for name, chat in ("alice", alice), ("bob", bob):
             chat.enter("/to erin", f"{name} greets the later one")
+            if chat is alice:
+                chat.prints("has a new holder")
+                chat.trust("erin")
             later.prints(f"{name} greets the later one")
     point.strike()
 
@@ -114,5 +117,7 @@ def test_a_name_that_is_given_out_after_the_loss_gets_its_messages(start_cluster
     with Chat(roost, tmp_path / "others", "erin", node) as later:
         ready(later)
         alice.enter("welcome")
+        alice.prints("has a new holder")
+        alice.trust("erin")
         later.prints("alice> welcome")
     assert WARNING not in alice.output.read_text()

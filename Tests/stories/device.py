@@ -79,9 +79,9 @@ class Device:
         return next((line for line in self.lines if line.text == text), None)
 
     def follow_advice(self):
-        """Trusts the groups for which the chat holds messages back. After a loss of data, it trusts people too."""
+        """Trusts the groups and new holders for which messages wait. After a loss of data, it trusts all people."""
         output = self.output()
         for user, group in ADVICE.findall(output, self.advised_at):
-            if group or self.world.model.has_gone_back:
+            if group or self.world.model.has_gone_back or f"the name {user} has a new holder" in output:
                 self.terminal.enter(f"/trust {user or group}")
         self.advised_at = output.rfind("\n")

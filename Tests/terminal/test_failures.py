@@ -261,13 +261,6 @@ def test_a_device_whose_account_is_gone_says_how_to_register_again(acquainted, t
     bob.roost(*register)
 
 
-def test_a_send_says_that_the_name_has_changed_hands(acquainted, tmp_path):
-    node, alice, bob = acquainted()
-    give_out_again(node, "bob")
-    Device("bob", node, tmp_path / "later", bob.stack)
-    assert "the name was given out again" in alice.roost("send", "bob", "welcome").stderr
-
-
 @pytest.mark.parametrize(("change", "result"), [("/delete #3", "was deleted"), ("/react 👍", "👍")])
 def test_the_author_hears_of_a_change_that_the_nodes_have_dropped(acquainted, person, change, result):
     node, device, _ = acquainted()

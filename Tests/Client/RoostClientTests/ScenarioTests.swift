@@ -13,7 +13,7 @@ import Testing
 
     static func all() throws -> [Scenario] {
         let folder = URL(filePath: #filePath).appending(path: "../../../Scenarios").standardized
-        return try ["marks", "lines", "lifetimes"].flatMap { name in
+        return try ["marks", "lines", "lifetimes", "writers"].flatMap { name in
             let text = try String(contentsOf: folder.appending(path: "\(name).txt"), encoding: .utf8)
             return text.components(separatedBy: "\n\n").map { block in
                 let lines = block.split(separator: "\n").map(String.init)
@@ -146,6 +146,11 @@ private final class ScenarioDevice {
             let marks = try history.markRead(chat) { unopened.map(\.previous).reduce($0.number, min) }
             readUpTo = marks.map(\.number).reduce(readUpTo, max)
         case "count": try history.limitUnread(to: [chat: Int(seconds(rest[0]))], upTo: .max)
+        case "admins":
+            try WriterRule(history).set(
+                Writers(admins: [rest[0]], sinceMs: Int64(time(rest[1]).milliseconds)), of: chat)
+        case "react": try history.receive(.reaction(id(rest[1]), rest[2]), hash: .random(), arrival(chat, rest[0], "0"))
+        case "edit": try history.receive(.edit(id(rest[1]), rest[2]), hash: .random(), arrival(chat, rest[0], "0"))
         case "wait": break
         default: Issue.record("unknown event \(event)")
         }
@@ -180,7 +185,9 @@ private final class ScenarioDevice {
             message.loss.map { ([$0.reason.rawValue] + $0.readers).joined(separator: " ") }
             ?? message.status.map { "\($0)" }
         switch message.body {
-        case .text(let text): return text + (mark.map { ": \($0)" } ?? "")
+        case .text(let text) where message.note == .notFromAdmin: return "(folded \(text))"
+        case .text(let text):
+            return ([text] + message.reactions.values).joined(separator: " ") + (mark.map { ": \($0)" } ?? "")
         case .deleted: return "(gone): \(mark ?? "")"
         case .lifetimeChanged(let seconds): return "(lifetime \(seconds))"
         case .unknown where message.note == .newIdentity: return "(new identity of \(message.author))"

@@ -200,11 +200,18 @@ def test_a_group_in_which_only_admins_write(world):
     tom.say("/vote 2")
     jonas.click("[data-vote]", "Farm")
     tom.see("2. Farm (2)")
+    for command in "/disappear 5s", "/react go home":
+        tom.say(command)
+    client = "document.querySelector('.app').home.client"
+    send = f"(to) => {client}.send({{ to, body: {{ text: 'Psst' }} }}).catch((error) => error.code)"
+    same(jonas.page.evaluate(send, group), "NOT_AN_ADMIN")
     # As a client of an earlier release does.
-    jonas.page.evaluate("(to) => document.querySelector('.app').home.send({ to, body: { text: 'Psst' } })", group)
+    for content in {"type": "lifetime", "lifetimeS": 5}, {"type": "text", "text": "Psst"}:
+        jonas.page.evaluate(f"([to, content]) => {client}.signal(to, content)", [group, content])
     assert "not an admin" in tom.see("Psst")
     mira.see(".event", "wrote although only admins may")
     same(mira.texts(), [])
+    mira.see_no(".event", "disappear")
     mira.push("Show it")
     mira.see(".msg", "Psst")
 

@@ -27,9 +27,14 @@ struct TrustQuestions {
         {
             return RoostClient.Notice.fork(of: user, isOwn: name == session?.user, undoesRemoval: undoesRemoval)
         }
-        guard case .newIdentity(let user, needsTrust: true) = notice, let name = UserName(user),
-            session?.hasGoneBack(name) == true
-        else { return "\(notice)" }
+        guard case .newIdentity(let user, needsTrust: true) = notice, let name = UserName(user), let session else {
+            return "\(notice)"
+        }
+        guard session.hasGoneBack(name) else {
+            guard session.hasNewHolder(name) else { return "\(notice)" }
+            return
+                "the name \(user) has a new holder: messages wait, and groups leave \(user) out, until you trust them"
+        }
         return "the server has gone back, and shows another identity of \(user): this may be the name's former holder"
             + ", its next one, or an identity that was ended. Messages wait until you trust it"
     }

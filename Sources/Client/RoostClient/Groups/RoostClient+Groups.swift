@@ -38,9 +38,9 @@ extension RoostClient {
         try step { step in
             for (group, rule) in zip(groups, rules) {
                 try step.history.setTitle(group.name, of: group.id)
-                try step.history.setWriters(rule.writers, of: group.id)
+                try WriterRule(step.history).set(rule.writers, of: group.id)
             }
-            try step.history.forgetWriters(outside: Set(groups.map(\.id)))
+            try WriterRule(step.history).forget(outside: Set(groups.map(\.id)))
         }
         return groups
     }
@@ -118,7 +118,7 @@ extension RoostClient {
         try announce("I have changed the description of this group.", .description, in: group)
     }
 
-    /// Lets only admins, or all members, send texts and files, and tells the members. Messages of others then fail.
+    /// Lets only admins, or all members, write, and tells the members. Others can then vote and react with one emoji.
     public func setAdminsOnly(_ isOn: Bool, in group: String) async throws(Failure) {
         _ = try remember(try await request(.PATCH, try path(group), ["adminsOnly": isOn]))
         let text = "\(isOn ? "Only admins" : "All members") can write here from now on."
@@ -194,7 +194,7 @@ extension RoostClient {
         let address = try RoostClient.groupAddress(answer.group)
         try step { step in
             try step.history.setTitle(answer.name, of: address.text)
-            if answer.description != nil { try step.history.setWriters(answer.writers, of: address.text) }
+            if answer.description != nil { try WriterRule(step.history).set(answer.writers, of: address.text) }
         }
         // The server must not hide a reader, least of all from a person who is asked to trust the list.
         let list = machine?.encryption.keys.members(of: address)

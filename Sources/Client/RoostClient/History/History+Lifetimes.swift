@@ -36,6 +36,7 @@ extension History {
 
     /// Somebody is new in a group. The device that has added them tells them, and the one that has set the lifetime.
     package func tellLifetime(inGroup group: String, hasAddedPeople: Bool) throws {
+        if try WriterRule(self).bars(.lifetimes([]), by: user, in: group) { return }
         try tell(lifetimesWhere: "id = ? AND (isLifetimeLocal OR ?)", [group, hasAddedPeople], to: group)
     }
 

@@ -19,7 +19,7 @@ extension History {
         where !held.contains(row[1]) {
             guard let entry = try outbox(where: "id = ?", [row[0] as Int64]).first else { continue }
             guard !entry.waitsForTarget, let address = Address(entry.conversation),
-                try !isBarred(entry.content, by: user, in: entry.conversation),
+                try !WriterRule(self).bars(entry.content, by: user, in: entry.conversation),
                 let draft = try compose(entry.content, address)
             else {
                 held.insert(entry.conversation)
@@ -27,6 +27,12 @@ extension History {
             }
             try run("UPDATE outbox SET draft = ? WHERE id = ?", [draft, entry.id])
         }
+    }
+
+    /// The time of a conversation's first entry. The history outlasts a logout, and the keys do not.
+    func start(of conversation: Address) throws -> WallTime? {
+        let sql: String = "SELECT time FROM message WHERE conversation = ? ORDER BY id LIMIT 1"
+        return try numbers(sql, [conversation.text]).first.map { WallTime(clamping: $0) }
     }
 
     /// A draft has a hash and a place. Both can change until it is sent.

@@ -15,11 +15,15 @@ extension History {
         }
         try confirmOpened(hash, in: arrival.conversation)
         var placeholder = try placeholder(for: hash, arrival)
-        if let id = placeholder, content.body == nil || content == .erasure {
+        let rule: WriterRule = WriterRule(self)
+        let isBarred: Bool = try rule.bars(content, by: arrival.author, in: arrival.conversation, at: arrival.time)
+        let isMessage: Bool = content.marks != nil || content == .unknown
+        if let id = placeholder, content.body == nil || content == .erasure || isBarred && !isMessage {
             try remove([id], from: arrival.conversation)
             placeholder = nil
         }
         switch content {
+        case _ where isBarred: if !isMessage { return }
         case .edit(let target, _), .deletion(let target), .reaction(let target, _):
             return try receive(change: content, of: target, arrival)
         case .erasure:
@@ -40,13 +44,11 @@ extension History {
         guard let body = content.body else { return }
         // A read mark may cover a placeholder, but then the person has not seen the content here.
         let isNew = !isRead || placeholder != nil
-        let isUnread = isNew && arrival.author != user && (content.marks != nil || content == .unknown)
+        let isUnread = isNew && arrival.author != user && isMessage
         let id = try placeholder ?? insert(hash: hash, arrival)
         try fill(id, with: body, content, isUnread: isUnread)
-        try followWriters(content, arrival)
-        if try isBarred(content, by: arrival.author, in: arrival.conversation, at: arrival.time) {
-            try run("UPDATE message SET note = ? WHERE id = ?", [Message.Note.notFromAdmin.rawValue, id])
-        }
+        try rule.follow(content, arrival)
+        if isBarred { try rule.mark(id) }
         if !isUnread { try startLifetime(of: id) }
         if arrival.author == user { try settle(id, isNew: true) }
         try run("UPDATE payload SET message = ? WHERE hash = ?", [id, hash.data])
@@ -63,7 +65,7 @@ extension History {
         try fill(id, with: body, nil, isUnread: hash != nil && !isRead && arrival.author != user)
         if case .groupChanged(let change) = body {
             if let name = change.name { try setTitle(name, of: arrival.conversation) }
-            try followWriters(change, in: arrival.conversation)
+            try WriterRule(self).follow(change, in: arrival.conversation)
             if change.ousts(user) { try GroupReach.forget(arrival.conversation, in: self) }
         }
         try report(id) { placeholder == nil ? .message($0) : .changed($0) }

@@ -20,7 +20,7 @@ extension History {
         if content.isControl, try unsentCount >= History.outboxMax / 2 { return nil }
         var content = content
         content.marks?.lifetimeSeconds = try lifetime(in: conversation)
-        try check(content)
+        try check(content, in: conversation)
         guard let body = content.body else {
             try enqueue(content, in: conversation, message: nil, target: nil)
             return nil
@@ -47,7 +47,7 @@ extension History {
         if case .deletion = change {
             if try self.withdraw(id, withdraw) || !hasName(id) { return try remove([id], from: message.conversation) }
         } else {
-            try check(change)
+            try check(change, in: message.conversation)
             guard try hasName(id) else { throw Failure.invalid(reason: "this message was not sent: write it again") }
         }
         try enqueue(change, in: message.conversation, message: nil, target: id)
@@ -86,7 +86,8 @@ extension History {
         try !rows("SELECT 1 FROM message WHERE id = ? AND (hash IS NOT NULL OR status = 0)", [id]).isEmpty
     }
 
-    private func check(_ content: Content) throws {
+    private func check(_ content: Content, in conversation: String) throws {
+        try WriterRule(self).checkOwn(content, in: conversation)
         let length: Int
         do {
             length = try content.about(.pending).json().count

@@ -129,9 +129,8 @@ extension RoostClient {
     {
         _ = try credentials()
         let message = try step.history.write(content, to: address.text, replyingTo: replyingTo)
-        if case .online = connection, try step.history.isBarred(content, by: step.history.user, in: address.text) {
-            step.afterCommit { self.catchUp() }
-        }
+        let isBarred: Bool = try WriterRule(step.history).bars(content, by: step.history.user, in: address.text)
+        if isBarred, case .online = connection { step.afterCommit { self.catchUp() } }
         if let message, message.isForwarded { try holdFile(of: message, in: step) }
         return message
     }

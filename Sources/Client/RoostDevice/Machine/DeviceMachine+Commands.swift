@@ -7,12 +7,15 @@ extension DeviceMachine {
     // MARK: Messages
 
     /// Writes a message to a user or a group. Add it to the history in the transaction of the next step, before the
-    /// step's own changes.
+    /// step's own changes. It waits for the person if the user's name was given out again after `knownSince`.
     ///
     /// - Returns: Its id in later changes; `nil` if too many messages wait.
     /// - Throws: `format` if the message or its lifetime is too long.
-    public mutating func compose(_ content: Content, to address: Address, now: Time) throws(Refused) -> DraftID? {
+    public mutating func compose(
+        _ content: Content, to address: Address, knownSince: WallTime? = nil, now: Time
+    ) throws(Refused) -> DraftID? {
         advance(to: now)
+        if let user = address.user, let knownSince { encryption.meet(user, at: knownSince) }
         // A new device of a blocked person cannot ask for what it cannot read.
         if let user = address.user, blockedTimes.contains(user.text, at: .max) { refreshKeys(of: user) }
         guard let draft = try encryption.compose(content, to: address, now: wall, random: &random) else { return nil }

@@ -123,8 +123,8 @@ struct PersonState: Equatable, Sendable {
     var isAccepted = false
     /// The identity whose safety number was compared. For this account: the one that linking has confirmed.
     var verifiedIdentity: [UInt8]?
-    /// An identity that waits for the user: the contact was verified, the server has gone back, or it has replaced
-    /// the one that the user had just accepted.
+    /// An identity that waits for the user: the contact was verified, the name was released, the server has gone back,
+    /// or it has replaced the one that the user had just accepted.
     var newIdentity: [UInt8]?
     var mismatch: Mismatch?
     /// When this device last replied automatically to each of their devices.
@@ -135,6 +135,7 @@ struct PersonState: Equatable, Sendable {
     var keysChangedAt: UInt64 = 0
     var history = IdentityHistory()
     var forks: ChainForks = ChainForks()
+    var holder: NameHolder = NameHolder()
 
     var isVerified: Bool { verifiedIdentity != nil }
     var hasNewKeys: Bool { keysChangedAt > 0 }
@@ -143,4 +144,22 @@ struct PersonState: Equatable, Sendable {
     /// Whether an identity or a chain waits for the user.
     var isUndecided: Bool { awaitsAgreement || forks.offered != nil }
     var isBlocked: Bool { hasNewIdentity || forks.offered != nil || mismatch?.isReported == true }
+
+    mutating func forgetIdentity() {
+        newIdentity = nil
+        verifiedIdentity = nil
+        mismatch = nil
+        answeredAt = [:]
+        forks = ChainForks()
+    }
+
+    /// Takes the identity in an answer of the server. Returns whether it must wait for the user.
+    mutating func take(_ shown: [UInt8], used: [UInt8]?, releasedAt: WallTime, restoredAt: WallTime) -> Bool {
+        let hasNewHolder: Bool = holder.take(shown, used: used, releasedAt: releasedAt)
+        if used == nil, history.differsFromAccepted(shown, restoredAt: restoredAt) { return true }
+        let hadGoneBack: Bool = history.hasGoneBack
+        history.take(shown, used: used, waiting: newIdentity, restoredAt: restoredAt)
+        if hadGoneBack, !history.hasGoneBack { newIdentity = nil }
+        return hasNewHolder || history.hasGoneBack
+    }
 }

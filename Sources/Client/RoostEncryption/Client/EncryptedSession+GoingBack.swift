@@ -21,19 +21,23 @@ extension EncryptedSession {
     }
 
     /// Takes the identity in an answer. Returns whether it must wait for the person.
-    mutating func holdsBack(_ shown: [UInt8], of other: UserName) -> Bool {
+    mutating func holdsBack(_ shown: [UInt8], of other: UserName, releasedAt: WallTime) -> Bool {
         guard other != user else { return false }
         let before: PersonState = people[other] ?? PersonState()
-        var history: IdentityHistory = before.history
-        if identity(of: other) == nil, history.differsFromAccepted(shown, restoredAt: link.restoredAt) { return true }
-        history.take(shown, used: identity(of: other), waiting: before.newIdentity, restoredAt: link.restoredAt)
-        if history != before.history { changePerson(other) { $0.history = history } }
-        guard history.hasGoneBack else {
-            if before.history.hasGoneBack { changePerson(other) { $0.newIdentity = nil } }
-            return false
-        }
-        if !before.history.hasGoneBack { sendLostIdentities(of: [other]) }
-        return true
+        var next: PersonState = before
+        let waits: Bool = next.take(
+            shown, used: identity(of: other), releasedAt: releasedAt, restoredAt: link.restoredAt)
+        if next != before { changePerson(other) { $0 = next } }
+        if next.history.hasGoneBack, !before.history.hasGoneBack { sendLostIdentities(of: [other]) }
+        return waits
+    }
+
+    /// Whether messages to a name wait because it was given out again.
+    public func hasNewHolder(_ user: UserName) -> Bool { people[user]?.holder.isNew == true && isBlocked(user) }
+
+    /// Notes that the person means whoever had a name at that time. It is saved with the next actions.
+    public mutating func meet(_ other: UserName, at time: WallTime) {
+        if other != user, identity(of: other) == nil { changePerson(other) { $0.holder.meet(at: time) } }
     }
 
     // MARK: After a restore

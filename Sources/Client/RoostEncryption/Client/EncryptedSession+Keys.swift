@@ -16,6 +16,8 @@ public struct KeysAnswer: Equatable, Sendable {
     public let entries: [[UInt8]]
     /// The prekeys of the devices, if the answer reaches the end of the chain.
     public let prekeys: [DeviceID: [UInt8]]
+    /// When the name was last given out again; 0 if never, and from nodes up to release 0.7.
+    public var releasedAt: WallTime = 0
 
     /// Creates an answer. Negative numbers count as 0.
     public init(
@@ -78,10 +80,14 @@ extension EncryptedSession {
         let unanswered = link.unanswered.removeValue(forKey: user) ?? 0
         let isCheck: Bool = link.checking.remove(user) != nil
         switch answer {
+        // The backlog may show that another device of this account has written to the former holder.
+        case .keys(let shown) where shown.releasedAt > 0 && !link.hasDrained && people[user]?.holder.isGuessed == true:
+            scheduleRefetch(user, at: now + EncryptedSession.newDevicePause)
         case .keys(let shown) where shown.user == user:
             // The field `identity` is only the server's word.
             let identity = (shown.from == 0 ? shown.entries.first.map(Primitives.hash) : nil) ?? shown.identity
-            if holdsBack(identity, of: user) { return awaitAgreement(to: identity, of: user) }
+            let waits: Bool = holdsBack(identity, of: user, releasedAt: shown.releasedAt)
+            if waits { return awaitAgreement(to: identity, of: user) }
             guard self.identity(of: user) ?? identity == identity else { return takeNewIdentity(identity, of: user) }
             if people[user]?.hasNewIdentity == true { changePerson(user) { $0.newIdentity = nil } }
             // The chain was forgotten or replaced while the answer was on its way.
@@ -207,15 +213,11 @@ extension EncryptedSession {
     }
 
     private mutating func takePrekeys(_ answer: KeysAnswer, now: WallTime) {
-        var prekeys: [Reader: [UInt8]] = [:]
-        var isIncomplete = false
-        for device in keys[answer.user].chain.readers {
-            let reader = Reader(user: answer.user, device: device.id)
-            if let published = answer.prekeys[device.id] {
-                prekeys[reader] = published
-            } else if let learnedAt = link.learnedAt[reader], reader != Reader(user: user, device: keys.own.device) {
-                isIncomplete = isIncomplete || now.since(learnedAt) < EncryptedSession.newDeviceTimeout
-            }
+        let readers: [Reader] = keys[answer.user].chain.readers.map { Reader(user: answer.user, device: $0.id) }
+        let prekeys: [Reader: [UInt8]] = readers.reduce(into: [:]) { $0[$1] = answer.prekeys[$1.device] }
+        let isIncomplete: Bool = readers.contains { (reader: Reader) -> Bool in
+            guard prekeys[reader] == nil, reader != Reader(user: user, device: keys.own.device) else { return false }
+            return link.learnedAt[reader].map { now.since($0) < EncryptedSession.newDeviceTimeout } ?? false
         }
         link.fetched[answer.user] = FetchedPrekeys(at: now, nextID: nextID, prekeys: prekeys)
         if isIncomplete { scheduleRefetch(answer.user, at: now + EncryptedSession.newDevicePause) }
@@ -291,12 +293,6 @@ extension EncryptedSession {
             changes.insert(.draft(drafts[index].id))
         }
         link.fetched[user] = nil
-        changePerson(user) {
-            $0.newIdentity = nil
-            $0.verifiedIdentity = nil
-            $0.mismatch = nil
-            $0.answeredAt = [:]
-            $0.forks = ChainForks()
-        }
+        changePerson(user) { $0.forgetIdentity() }
     }
 }

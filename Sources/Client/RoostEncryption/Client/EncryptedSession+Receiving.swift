@@ -130,6 +130,7 @@ extension EncryptedSession {
 
     /// Remembers who must be told of changed devices. What another own device writes accepts its recipient here too.
     private mutating func noteTalk(_ place: Incoming.Place, now: WallTime) {
+        if let other = place.to.user { meet(other, at: place.sentAt) }
         guard let other = place.conversation(of: user).user, place.from == user || people[other]?.isAccepted == true,
             now.since(people[other]?.talkedAt ?? 0) >= EncryptedSession.answerPause
         else { return }

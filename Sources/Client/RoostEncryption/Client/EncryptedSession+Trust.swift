@@ -45,6 +45,7 @@ extension EncryptedSession {
     private mutating func acceptNewIdentity(of user: UserName) {
         guard let identity = people[user]?.newIdentity else { return }
         changePerson(user) { $0.history.accept(identity) }
+        changePerson(user) { $0.holder.agree() }
         forgetIdentity(of: user)
     }
 

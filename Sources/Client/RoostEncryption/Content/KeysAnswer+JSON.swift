@@ -3,7 +3,7 @@ import RoostCore
 
 extension KeysAnswer: Decodable {
     private enum Field: CodingKey {
-        case user, identity, head, length, from, entries, prekeys
+        case user, identity, head, length, from, entries, prekeys, releasedAtMs
     }
 
     private struct DevicePrekey: Decodable {
@@ -27,5 +27,6 @@ extension KeysAnswer: Decodable {
             from: try fields.decodeIfPresent(Int.self, forKey: .from) ?? 0,
             entries: try fields.decode([Data].self, forKey: .entries).map { Array($0) }, prekeys: prekeys,
             head: try fields.decodeIfPresent(Data.self, forKey: .head).map { Array($0) })
+        releasedAt = WallTime(clamping: try fields.decodeIfPresent(Int64.self, forKey: .releasedAtMs) ?? 0)
     }
 }

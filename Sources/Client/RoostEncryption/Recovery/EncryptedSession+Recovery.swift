@@ -26,6 +26,8 @@ extension EncryptedSession {
             }
             if case .verified(let marks) = content { takeVerifiedMarks(marks, from: own) }
         }
+        // A backup does not say which holder of a name was accepted.
+        for other in acceptedPeople { meet(other, at: 1) }
         takeLostIdentities(trust.lostIdentitiesOldestFirst, from: own)
         if !wasListed { showEarlyMessages() }
         announceChain(now: now)

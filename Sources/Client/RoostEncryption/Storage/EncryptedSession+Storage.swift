@@ -202,6 +202,7 @@ extension PersonState: StoredValue {
         keysChangedAt = try reader.readCounter()
         if reader.left > 0 { history = try reader.read() }
         if reader.left > 0 { forks = try reader.read() }
+        if reader.left > 0 { holder = try reader.read() }
     }
 
     func write(to writer: inout ByteWriter) {
@@ -216,8 +217,10 @@ extension PersonState: StoredValue {
         }
         writer.writeNumber(talkedAt)
         writer.writeCounter(keysChangedAt)
-        if history != IdentityHistory() || forks != ChainForks() { writer.write(history) }
-        if forks != ChainForks() { writer.write(forks) }
+        let hasHolder: Bool = holder != NameHolder()
+        if history != IdentityHistory() || forks != ChainForks() || hasHolder { writer.write(history) }
+        if forks != ChainForks() || hasHolder { writer.write(forks) }
+        if hasHolder { writer.write(holder) }
     }
 }
 

@@ -137,7 +137,11 @@ extension ChatSession {
             }
         }
         note(text)
-        for line in await client.warningOfNewHolder(after: notice) { note(line) }
+        let warning: [String] = await client.warningOfNewHolder(after: notice)
+        for line in warning { note(line) }
+        if !warning.isEmpty, let user = notice.awaitsTrust {
+            advice = "/delete the waiting messages that were meant for somebody else. To go on: /trust \(user)"
+        }
         if let user = notice.awaitsTrust, await client.hasGoneBack(user) {
             note("Groups leave \(user) out meanwhile. Ask the person you mean, outside this chat, and compare:")
             note("/safety \(user). If it is the same number: /verify \(user)")

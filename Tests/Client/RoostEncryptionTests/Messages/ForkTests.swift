@@ -93,6 +93,14 @@ import Testing
         #expect(try EncryptedSession(alice.records).forkUndoesRemoval(of: bob.user) == true)
     }
 
+    @Test func `the first format of a name's new holder is read`() throws {
+        let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
+        let sample = Array(try Data(contentsOf: tests.appending(path: "released/records/new-holder")))
+        alice.records[.person(bob.user)] = sample
+        let session = try EncryptedSession(alice.records)
+        #expect(session.hasNewHolder(bob.user) && session.bytes(of: .person(bob.user)) == sample)
+    }
+
     @Test func `a lost end is awaited until a device writes without it`() throws {
         try show("1+2")
         let padded = KeysAnswer(

@@ -1,0 +1,80 @@
+"""A name is given out again. What was meant for its former holder waits for the person."""
+
+import contextlib
+
+import pytest
+
+from harness import nodes
+from harness.people import Chat
+from harness.waiting import wait_for
+from operators.test_identities import leave, ready
+from terminal.test_failures import Device, give_out_again
+
+WARNING = "the name sam has a new holder"
+KEPT = 75
+
+
+@pytest.fixture
+def node(start_cluster):
+    return start_cluster(1, slots=8).nodes[0]
+
+
+@pytest.fixture
+def stack():
+    with contextlib.ExitStack() as opened:
+        yield opened
+
+
+def expect_hold(chat: Chat, holder: Chat, text: str) -> None:
+    chat.prints(WARNING)
+    chat.enter("/to bob", "a note")
+    chat.prints("✓ bob< a note")
+    assert text not in holder.output.read_text()
+    chat.trust("sam")
+    holder.prints(text)
+
+
+def test_a_send_waits_for_trust_and_a_stranger_does_not(node, person, stack, tmp_path):
+    bob, stranger = (Device(name, node, tmp_path, stack) for name in ("bob", "eve"))
+    Device("sam", node, tmp_path / "former", stack)
+    bob.roost("send", "sam", "hello")
+    give_out_again(node, "sam")
+    holder = ready(person("sam", node))
+    wait_for("the warning", lambda: WARNING in bob.roost("send", "sam", "payslip", "--timeout", 2, code=KEPT).stderr)
+    stranger.roost("send", "sam", "welcome")
+    holder.prints("welcome")
+    chat = person("bob", node, registers=False)
+    expect_hold(chat, holder, "payslip")
+    leave(chat)
+    bob.roost("send", "sam", "no second question")
+
+
+def test_a_message_that_has_waited_for_the_former_holders_keys_waits_on(node, person):
+    nodes.register(node, "sam")
+    bob = ready(person("bob", node))
+    bob.enter("/to sam", "payslip")
+    bob.prints("sam has no keys yet")
+    bob.process.kill()
+    bob.process.wait()
+    give_out_again(node, "sam")
+    holder = ready(person("sam", node))
+    expect_hold(person("bob", node, registers=False), holder, "payslip")
+
+
+def test_a_second_device_that_never_had_the_former_keys_waits_too(node, person, roost, stack, tmp_path):
+    bob, others = ready(person("bob", node)), tmp_path / "others"
+    Device("sam", node, others, stack)
+    with Chat(roost, others, "bob", node, registers=False) as tablet:
+        tablet.prints("It is valid for")
+        bob.enter(next(line for line in tablet.output.read_text().splitlines() if "/add-device" in line).strip("* "))
+        tablet.prints("this device is linked")
+        bob.enter("/to bob", "linked")
+        tablet.prints("< linked")
+        leave(tablet)
+    bob.enter("/to sam", "hello")
+    bob.prints("✓ sam< hello")
+    give_out_again(node, "sam")
+    holder = ready(person("sam", node))
+    with Chat(roost, others, "bob", node, registers=False) as tablet:
+        tablet.enter("/to sam", "payslip")
+        expect_hold(tablet, holder, "payslip")
