@@ -113,7 +113,7 @@ export async function openClient(options) {
                 throw new Refusal("BODY_TOO_LARGE", "the message is too long: send it as a file");
             }
             const chat = to.startsWith("~") && (await database.chats()).find(({ name }) => name === to);
-            if (chat && isBarred(chat.writers, account.user) && !isOpenToMembers(content)) {
+            if (chat && isBarred(chat.writers, user) && !isOpenToMembers(content)) {
                 throw new Refusal("NOT_AN_ADMIN", "only admins can write in this group");
             }
             if (body.file && source) await database.keepSource(body.file.id, source);
