@@ -2,8 +2,6 @@ import { loadAccount } from "../account/account.js";
 import { Api, Refusal } from "../api/api.js";
 import { noTrust } from "../device/trust.js";
 import { contentBytesMax, writeContent } from "../encryption/content.js";
-import { loadFile } from "../files/requests.js";
-import { uploadFile } from "../files/upload.js";
 import { contentOf } from "../history/body.js";
 import { Database } from "../history/database.js";
 import { isBarred, isOpenToMembers } from "../history/writers.js";
@@ -34,9 +32,10 @@ import { joinTabs } from "./tabs.js";
  * @param {Api} [options.api]
  * @param {boolean} [options.takesOver] Makes a new connection at once, even if a tab has one.
  * @param {typeof import("./restores.js")} [options.restores] A service worker cannot load it when it is needed.
+ * @param {typeof import("../files/requests.js")} [options.files] The same.
  */
 export async function openClient(options) {
-    const { user, device, token, node, tell, socket, api = new Api(token), takesOver, restores } = options;
+    const { user, device, token, node, tell, socket, api = new Api(token), takesOver, restores, files } = options;
     const database = await Database.open({ user, device });
     /** @type {import("../device/trust.js").Trust | undefined} */
     let told;
@@ -56,7 +55,7 @@ export async function openClient(options) {
             if (current?.user === user && current.token !== token) {
                 throw new Error("its login has ended");
             }
-            return lead({ account: { user, device, token }, database, api, node, share, term, socket, restores });
+            return lead({ account: { user, device, token }, database, api, node, share, term, socket, restores, files });
         },
     });
     api.onChange = (method, path) => tabs.send({ hasChanged: true, method, path });
@@ -84,6 +83,7 @@ export async function openClient(options) {
         async addDevice(code, withHistory = false) {
             const added = await commands.addDevice(code);
             if (!withHistory) return;
+            const { uploadFile } = await import("../files/upload.js");
             await commands.sendHistory(added, await uploadFile(api, await database.exportHistory()));
         },
         /**
@@ -128,7 +128,7 @@ export async function openClient(options) {
             tabs.send({ tasks: true, hurry: true });
         },
         /** @param {import("../history/body.js").NamedFile} file */
-        loadFile: (file) => loadFile(api, database, file, share),
+        loadFile: async (file) => (await import("../files/requests.js")).loadFile(api, database, file, share),
         /** Asks the server what was read on other devices meanwhile. */
         async compareUnread() {
             const chats = await database.chats();

@@ -6,9 +6,6 @@ import { addToReport, readLimits } from "../device/reports.js";
 import { compose } from "../device/sending.js";
 import { systemRandomness } from "../encryption/randomness.js";
 import { states } from "../encryption/report.js";
-import { downloadFile } from "../files/download.js";
-import { answerFileRequest, releaseFile } from "../files/requests.js";
-import { deleteFile } from "../files/upload.js";
 import { Commands } from "./commands.js";
 import { Connection } from "./connection.js";
 import { ReaderCheck } from "./readers.js";
@@ -30,9 +27,11 @@ const askingPauseMs = 30_000;
  * @param {import("./tabs.js").Term} options.term
  * @param {typeof WebSocket} [options.socket]
  * @param {typeof import("./restores.js")} [options.restores] A service worker cannot load it when it is needed.
+ * @param {typeof import("../files/requests.js")} [options.files] The same.
  * @returns {Promise<import("./tabs.js").Leader>}
  */
-export async function lead({ account, database, api, node, share, term, socket, restores }) {
+export async function lead({ account, database, api, node, share, term, socket, restores, files }) {
+    const requests = async () => files ?? import("../files/requests.js");
     /** @param {unknown} error */
     const fail = (error) => console.warn("A change of the history has failed.", error);
     /** @param {import("../history/store.js").Changed} changed */
@@ -102,7 +101,7 @@ export async function lead({ account, database, api, node, share, term, socket, 
             }
             if ("forget" in task && task.release) {
                 const id = task.release;
-                transfer(() => releaseFile(api, database, account, id).then(() => finish(key)));
+                transfer(async () => (await requests()).releaseFile(api, database, account, id).then(() => finish(key)));
                 continue;
             }
             if ("forget" in task) forget(state, task.forget);
@@ -113,7 +112,7 @@ export async function lead({ account, database, api, node, share, term, socket, 
     });
     /** @param {number} key @param {{ file: Uint8Array, from: string }} request */
     const answerFile = async (key, request) => {
-        const answer = await answerFileRequest(api, database, account, request);
+        const answer = await (await requests()).answerFileRequest(api, database, account, request);
         connection.do(({ state }) => {
             if (answer) compose(state, request.from, answer);
             state.updates.push({ type: "done", key });
@@ -123,6 +122,8 @@ export async function lead({ account, database, api, node, share, term, socket, 
     const loadHistory = async (key, file) => {
         // This fails in a service worker, so the task stays for a page.
         await import("../history/transfer.js");
+        const { downloadFile } = await import("../files/download.js");
+        const { deleteFile } = await import("../files/upload.js");
         try {
             report(await database.importHistory(await downloadFile(api, file)));
             share({ type: "history" });

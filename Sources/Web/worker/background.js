@@ -1,5 +1,6 @@
 import { loadAccount } from "../account/account.js";
 import { Api } from "../api/api.js";
+import * as files from "../files/requests.js";
 import { openClient } from "../session/client.js";
 import * as restores from "../session/restores.js";
 import { Names } from "../wording/names.js";
@@ -16,7 +17,7 @@ export async function fetchUnread() {
     const account = await loadAccount();
     if (!account?.token) return undefined;
     const node = location.origin.replace(/^http/, "ws");
-    const client = await openClient({ ...account, node, tell() {}, takesOver: true, restores });
+    const client = await openClient({ ...account, node, tell() {}, takesOver: true, restores, files });
     try {
         const catchUp = async () => {
             await client.catchUp();
