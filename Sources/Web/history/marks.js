@@ -54,6 +54,8 @@ export class Marks {
     async settle(entry) {
         const { author, tick: before = 0, refused, message, key, chat: name } = entry;
         if (author !== this.#user || before < ticks.sent || before > ticks.read || refused || !message) return;
+        // A loss from a backup stays: the receipts and reports behind it are not here.
+        if (entry.loss && !entry.origin && key % 1) return;
         const fate = await this.#fateOf(entry);
         // An account that the nodes have lost sends no receipt.
         if (fate.isAccountDeleted && Math.max(before, fate.receipts) === ticks.sent) fate.dropped = [name];

@@ -26,10 +26,10 @@ export class Removals {
     }
 
     /** @param {Entry} entry */
-    delete(entry) {
+    delete(entry, isForAll = entry.type === "gone") {
         this.#entries.delete(entry.key);
         const isLasting = ["text", "gone"].includes(entry.type) && !entry.lifetimeS;
-        if (entry.message && isLasting) this.#payloads.put(true, goneKey(entry.message));
+        if (entry.message && isLasting) this.#payloads.put(isForAll || "here", goneKey(entry.message));
         this.#gone.add(entry.key);
         this.forget(entry);
     }
@@ -42,7 +42,7 @@ export class Removals {
     /** @param {string} name @param {number} upToMs An erasure can arrive behind later messages. */
     async erase(name, upToMs) {
         for (const entry of (await this.#entriesIn(name)).filter(({ atMs }) => atMs <= upToMs)) {
-            this.delete(entry);
+            this.delete(entry, true);
             this.release(entry);
         }
     }

@@ -18,18 +18,22 @@ const marks = /** @type {const} */ (["delivered", "read"]);
 /** @param {Entry} entry @returns {Saved | undefined} */
 export function savedOf(entry) {
     const { chat, author, atMs, message: id, answers, isForwarded: forwarded, reactions, tick, event } = entry;
+    const { lifetimeS, loss } = entry;
+    const line = (/** @type {object} */ what) => ({ chat, author, atMs, event: toBase64(utf8(JSON.stringify(what))) });
     // A message that disappears must not get a second life.
-    if (entry.lifetimeS || entry.refused || tick === ticks.waiting) return undefined;
-    if (event) return { chat, author, atMs, event: toBase64(utf8(JSON.stringify(event))) };
+    if (lifetimeS) return loss && { ...line({ event: "undelivered", lifetimeS }), loss };
+    if (entry.refused || tick === ticks.waiting) return undefined;
+    if (event) return line(event);
+    if (entry.type === "lost") return { ...line({ event: "unreadable" }), had: id };
     if (entry.type !== "text") return undefined;
     const about = typeof answers === "string" ? answers : undefined;
     const content = toBase64(writeContent(contentOf({ to: chat, body: entry, about, forwarded })));
     return {
         chat, author, atMs, id, content, reactions, edited: entry.isEdited, folded: entry.isFolded,
-        declined: entry.isDeclined, unread: entry.unread ? true : undefined, loss: entry.loss, call: entry.call,
+        declined: entry.isDeclined, unread: entry.unread ? true : undefined, loss, call: entry.call,
         mark: marks.find((mark) => ticks[mark] === tick),
         // Later receipts name the message by these.
-        ...(tick && tick < ticks.read && !entry.loss ? { origin: entry.origin, received: entry.received } : {}),
+        ...(tick && tick < ticks.read && !loss ? { origin: entry.origin, received: entry.received } : {}),
     };
 }
 
@@ -46,14 +50,18 @@ export const entriesOf = (all, user) => all.flatMap((saved, i) => {
     if (!chat) return [];
     if (saved.event) {
         const event = JSON.parse(new TextDecoder().decode(fromBase64(saved.event)));
-        return { key, chat, author, atMs, type: "event", text: "", event };
+        const line = { key, chat, author, atMs, text: "" };
+        if (event.event === "unreadable") return { ...line, type: "lost", message: saved.had };
+        return event.event === "undelivered"
+            ? { ...line, type: "gone", lifetimeS: event.lifetimeS, tick: ticks.sent, loss }
+            : { ...line, type: "event", event };
     }
     const content = readContent(fromBase64(saved.content));
     if (content.type !== "text" && content.type !== "file") return [];
     const { unread, ...entry } = entryOf({ chat, author, atMs, message, content }, user, atMs);
     const mark = marks.find((name) => name === saved.mark);
     const more = {
-        reactions, origin, received, loss, call, isEdited: saved.edited, isFolded: saved.folded,
+        reactions, loss, call, isEdited: saved.edited, isFolded: saved.folded, ...(!loss && { origin, received }),
         isDeclined: saved.declined, unread: saved.unread && unread, tick: mark && ticks[mark],
     };
     return { ...entry, ...Object.fromEntries(Object.entries(more).filter(([, value]) => value)), key };
@@ -112,7 +120,8 @@ export async function addHistory({ store, marks }, table, { entries, lifetimes }
     const erased = new Set(since.flatMap(({ chat, event }) => (event?.event === "erased" ? chat : [])));
     for (const entry of entries) {
         const same = entry.message ? known.get(entry.message) : undefined;
-        if (same && isPlaceholder(same) && same.author === entry.author && same.chat === entry.chat) {
+        const isOpened = same && isPlaceholder(same) && !isPlaceholder(entry);
+        if (isOpened && same.author === entry.author && same.chat === entry.chat) {
             await store.put({ ...same, ...entry, key: same.key });
             await marks.confirmOpened(entry.chat, entry.message ?? "");
         }

@@ -5,7 +5,7 @@ import { collect, result } from "./transaction.js";
 
 /** @typedef {import("./entry.js").Message} Message */
 
-/** @param {string} id In `payloads`: the message was deleted, and no backup may bring it back. */
+/** @param {string} id In `payloads`: the message was deleted. The value "here" says: on this device only. */
 export const goneKey = (id) => `* ${id}`;
 /** @param {string} name In `payloads`: this person was asked, and has not answered. */
 export const witnessKey = (name) => `? ${name}`;

@@ -47,5 +47,5 @@ export async function adoptCode(home, code, password) {
     await changeChain(home, { added: keys.own, signer: own, removes: isRecoveryCode, password });
     await publishPrekey(home, keys);
     await home.client.ownChain();
-    await home.client.knowCode();
+    await home.client.knowCode(`${keys.own.device}`);
 }

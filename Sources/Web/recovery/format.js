@@ -85,7 +85,8 @@ export async function* cut(records) {
     const take = (/** @type {number} */ count) => padded(`[${held.splice(0, count).map(({ json }) => json)}]`);
     let bytes = 0;
     for await (const record of records) {
-        const [high, low] = record.id ? fromBase64(record.id).subarray(-2) : [0, 1];
+        const id = record.id ?? record.had;
+        const [high, low] = id ? fromBase64(id).subarray(-2) : [0, 1];
         const [json, place] = [JSON.stringify(record, wellFormed), high * 256 + low];
         held.push({ json, place });
         bytes += json.length;
@@ -99,21 +100,34 @@ export async function* cut(records) {
 }
 
 /**
- * A deletion in any backup wins, and so does an edit.
+ * A deletion for everyone in any backup wins, and so does an edit.
  *
  * @param {Saved[][]} backups The latest first.
  */
 export function merge(backups) {
     /** @type {Saved[]} */
     const merged = [];
-    const places = new Map();
+    const [ids, places, writers] = [new Set(backups.flat().map(({ id }) => id)), new Map(), new Map()];
     for (const [number, backup] of backups.entries()) {
-        for (const record of backup) {
-            const name = record.id ?? `${record.chat} ${record.atMs}`;
-            const known = (number > 0 || record.id) && merged[places.get(name)];
-            if (!known) places.set(name, merged.push(record) - 1);
-            else if (!record.chat || (record.edited && !known.edited && known.chat)) merged[places.get(name)] = record;
+        for (const record of backup.filter(({ had }) => !(had && ids.has(had)))) {
+            const place = places.get(record.id);
+            if (place !== undefined) merged[place] = joined(merged[place], record);
+            else if (record.id) places.set(record.id, merged.push(record) - 1);
+            else {
+                // One backup can have several lines of the same time.
+                const name = record.had ?? `${record.chat} ${record.atMs}`;
+                if (!writers.has(name)) writers.set(name, number);
+                if (writers.get(name) === number) merged.push(record);
+            }
         }
     }
     return backups.length > 1 ? merged.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0)) : merged;
+}
+
+/** @param {Saved} later @param {Saved} earlier @returns {Saved} */
+function joined(later, earlier) {
+    if (!later.chat || !earlier.chat) return { id: later.id };
+    const record = earlier.edited && !later.edited ? earlier : later;
+    const marked = [later, earlier].find(({ mark, loss }) => mark || loss);
+    return marked ? { ...record, mark: marked.mark, loss: marked.loss } : record;
 }

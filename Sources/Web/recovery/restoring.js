@@ -11,6 +11,7 @@ import { result } from "../history/transaction.js";
 import { addHistory, entriesOf, takeChats } from "../history/transfer.js";
 import { goneKey, witnessKey } from "../history/witness.js";
 import { saveChoice, savedChoice } from "../languages/choice.js";
+import { t } from "../languages/text.js";
 import { keysOf, readCode, wrongCode } from "./code.js";
 import { changeChain, publishPrekey } from "./entries.js";
 import { merge, openHead, parse } from "./format.js";
@@ -20,6 +21,14 @@ import { bytesOfId } from "./saving.js";
 
 /** @typedef {import("./entries.js").Home} Home */
 /** @typedef {import("../history/transfer.js").Saved} Saved */
+/**
+ * Which backups are read.
+ *
+ * @typedef {object} Selection
+ * @property {string[]} leftOut Devices. The backup of a stolen one could delete or change the messages of the others.
+ * @property {string} oldCode As typed, or empty.
+ * @property {boolean} skipsDamage
+ */
 
 const fileBytesMax = 16 * 1024 * 1024;
 const witnessesMax = 20;
@@ -29,17 +38,16 @@ const witnessesMax = 20;
  *
  * @param {Home} home
  * @param {string} typed
- * @param {{ removesOthers: boolean, skipsDamage: boolean }} choices
+ * @param {Selection & { removesOthers: boolean }} choices
  */
-export async function recover(home, typed, { removesOthers, skipsDamage }) {
+export async function recover(home, typed, { removesOthers, ...selection }) {
     const { client } = home;
     const [code, chain, { own }] = [await readCode(typed), await client.ownChain(), await client.forBackup()];
     const keys = await keysOf(code, own.user, chain.heads[1]);
     // The server cannot derive these keys for another identity, so a chain that lists them is genuine.
     const listed = chain.devices.get(keys.own.device);
     if (!listed || !isSameDevice(listed, keys.own.keys)) throw wrongCode();
-    const { backups, isDamaged } = await loadBackups(home, chain, keys);
-    if (isDamaged && !skipsDamage) throw new Refusal("BACKUP_DAMAGED", "the server has changed the backup");
+    const { backups, isDamaged } = await loadBackups(home, chain, [keys], selection);
 
     const records = merge(backups.map((backup) => backup.records));
     const contents = backups.flatMap((backup) => backup.contents).reverse().map((one) => readContent(fromBase64(one)));
@@ -48,7 +56,9 @@ export async function recover(home, typed, { removesOthers, skipsDamage }) {
     const written = records.flatMap(({ chat = "~", author }) => (author === own.user && chat !== author ? chat : []));
     const witnesses = [...new Set(written.reverse())].filter((chat) => !chat.startsWith("~")).slice(0, witnessesMax);
     await client.share(client.database.change(async (changes, transaction) => {
-        await addRecords(changes, transaction, records, own.user);
+        // An earlier device may have left its history in this browser.
+        const kept = await result(transaction.objectStore("records").get("kept"));
+        await addRecords(changes, transaction, records, own.user, kept?.upTo);
         await takeChats(changes, chats);
         for (const { chat, lifetimeS, changedAtMs } of contents.flatMap((content) => content.chats ?? [])) {
             setLifetime(await changes.store.chat(chat), lifetimeS, Number(changedAtMs));
@@ -61,11 +71,29 @@ export async function recover(home, typed, { removesOthers, skipsDamage }) {
     await client.database.keepBackupState({ apps, absorbed: isDamaged ? [] : backups.map(({ device }) => device) });
     const accepted = backups.flatMap((backup) => backup.accepted);
     await client.takeRecovery({ identity: chain.heads[1], contents, accepted, witnesses });
+    await client.knowCode(`${keys.own.device}`);
     await publishPrekey(home, keys);
     await changeChain(home, { added: own, signer: keys.own, removes: () => removesOthers });
     if (removesOthers) await endOtherLogins(home, own.device);
     await client.ownChain();
     return { savedAtMs: backups[0]?.savedAtMs, count: records.filter(({ content }) => content).length };
+}
+
+/**
+ * On a linked device: adds the messages of the backups that the old code opens. It changes no message that is here, and
+ * no mark of trust.
+ *
+ * @param {Home} home
+ * @param {Selection} selection
+ */
+export async function takeOver(home, selection) {
+    const { client } = home;
+    const chain = await client.ownChain();
+    const records = merge((await loadBackups(home, chain, [], selection)).backups.map((backup) => backup.records));
+    await client.share(client.database.change(async (changes, transaction) => {
+        const last = await result(transaction.objectStore("entries").openKeyCursor(null, "prev"));
+        await addRecords(changes, transaction, records, chain.user, Number(last?.key ?? 0));
+    }));
 }
 
 /**
@@ -88,18 +116,18 @@ async function endOtherLogins({ api }, own) {
  * @param {IDBTransaction} transaction
  * @param {Saved[]} records
  * @param {string} user
+ * @param {number} [upTo] The key behind which later messages come.
  */
-async function addRecords(changes, transaction, records, user) {
+async function addRecords(changes, transaction, records, user, upTo) {
     const [store, payloads] = [transaction.objectStore("entries"), transaction.objectStore("payloads")];
-    // An earlier device may have left its history in this browser.
-    const kept = await result(transaction.objectStore("records").get("kept"));
     const here = new Set((await result(store.getAll())).map(({ chat, atMs }) => `${chat} ${atMs}`));
     const gone = new Set(await result(payloads.getAllKeys()));
     const isNew = (/** @type {Saved} */ { id, chat, atMs }) =>
         !(id ? gone.has(goneKey(id)) : here.has(`${chat} ${atMs}`));
     const entries = entriesOf(records.filter(isNew), user);
-    await addHistory(changes, store, { entries, lifetimes: [] }, kept?.upTo);
-    for (const { id, chat, author } of records) {
+    await addHistory(changes, store, { entries, lifetimes: [] }, upTo);
+    for (const { id, had, chat, author } of records) {
+        if (had && !chat && !gone.has(goneKey(had))) payloads.put("here", goneKey(had));
         if (id) payloads.put("restored", chat ? `${chat} ${id} ${author}` : goneKey(id));
     }
     const withUnread = new Set(entries.flatMap(({ unread }) => unread ?? []));
@@ -111,9 +139,17 @@ async function addRecords(changes, transaction, records, user) {
  *
  * @param {Home} home
  * @param {import("../encryption/chain.js").Chain} chain
- * @param {import("./code.js").RecoveryKeys} keys
+ * @param {import("./code.js").RecoveryKeys[]} codes
+ * @param {Selection} selection
  */
-async function loadBackups({ api }, chain, keys) {
+async function loadBackups({ api }, chain, codes, { leftOut, oldCode, skipsDamage }) {
+    /** @type {{ device: string, code: string, head: string }[]} */
+    const listed = (await api.get("me/backup")).backups.slice(-8)
+        .filter((/** @type {any} */ { device }) => !leftOut.includes(device));
+    const old = oldCode ? [await keysOf(await readCode(oldCode), chain.user, chain.heads[1])] : [];
+    if (old.some(({ own }) => !listed.some(({ code }) => code === `${own.device}`))) {
+        throw new Refusal("", t("the old code opens none of these backups"));
+    }
     let isDamaged = false;
     /** @template T @param {string} id @param {(bytes: Uint8Array) => Promise<T>} open */
     const load = async (id, open) => {
@@ -127,8 +163,9 @@ async function loadBackups({ api }, chain, keys) {
         return undefined;
     };
     const backups = [];
-    for (const { device, code, head: id } of (await api.get("me/backup")).backups.slice(-8)) {
-        if (code !== `${keys.own.device}`) continue;
+    for (const { device, code, head: id } of listed) {
+        const keys = [...codes, ...old].find(({ own }) => code === `${own.device}`);
+        if (!keys) continue;
         const head = await load(id, (bytes) => openHead(bytes, BigInt(device), chain, keys));
         if (!head) continue;
         /** @type {Saved[][]} */
@@ -139,5 +176,6 @@ async function loadBackups({ api }, chain, keys) {
         }
         backups.push({ ...head, device, records: parts.flat() });
     }
+    if (isDamaged && !skipsDamage) throw new Refusal("BACKUP_DAMAGED", "the server has changed the backup");
     return { backups: backups.sort((a, b) => b.savedAtMs - a.savedAtMs), isDamaged };
 }

@@ -58,9 +58,10 @@ export const backupState = async (client) =>
  * @returns {Promise<void>}
  */
 export const backUp = ({ api, client }, checksFiles) => navigator.locks.request("roost backup", async () => {
-    const { own, chain, contents, accepted } = await client.forBackup();
+    const { own, chain, contents, accepted, knownCode } = await client.forBackup();
     const [device, keys] = [...chain.devices].find(([id]) => isRecoveryCode(id)) ?? [];
     if (!device || client.trust.standing !== "listed") return;
+    if (knownCode !== `${device}`) throw new Refusal("CODE_UNCONFIRMED", "another device has made the code");
     const [code, before, listing] = [`${device}`, await backupState(client), await api.get("me/backup")];
     const prekey = listing.prekey ?? (before.code === code && before.prekey);
     if (!prekey) throw new Refusal("CODE_INCOMPLETE", "the server lacks the key of the recovery code");
@@ -122,21 +123,22 @@ class Writer {
 
     /** @param {Client["database"]} database */
     async saveHistory(database) {
-        const [files, gone] = [new Set(), new Set(await database.goneIds())];
+        const [files, gone] = [new Set(), await database.goneIds()];
         async function* records() {
             for await (const entry of database.everyEntry()) {
                 const saved = savedOf(entry);
-                if (entry.type === "gone" && entry.message) gone.add(entry.message);
+                if (entry.type === "gone" && entry.message) gone.set(entry.message, true);
                 if (!saved) continue;
-                if (entry.file) files.add(toBase64Url(entry.file.id));
-                gone.delete(entry.message ?? "");
+                if (saved.content && entry.file) files.add(toBase64Url(entry.file.id));
+                gone.delete(saved.id ?? "");
                 yield saved;
             }
         }
         /** @type {Map<string, Part>} */
         const parts = new Map();
         for await (const json of cut(records())) parts.set(...await this.#part(json));
-        for await (const json of cut([...gone].sort().map((id) => ({ id })))) parts.set(...await this.#part(json));
+        const deleted = [...gone.keys()].sort().map((id) => (gone.get(id) ? { id } : { had: id }));
+        for await (const json of cut(deleted)) parts.set(...await this.#part(json));
         this.state.parts = parts;
         const added = [...parts.values()].flatMap(({ id }) => (this.#listed.has(short(id)) ? [] : id));
         demand(await this.#send("parts", added));

@@ -160,10 +160,10 @@ export class Commands {
         return this.#do((state) => state.changeSelf({ newDevices: state.self.newDevices.filter(isRecoveryCode) }));
     }
 
-    /** The person knows of the account's recovery code. */
-    knowCode() {
+    /** @param {string} knownCode The person says that this recovery code is theirs. */
+    knowCode(knownCode) {
         return this.#do((state) =>
-            state.changeSelf({ newDevices: state.self.newDevices.filter((id) => !isRecoveryCode(id)) }));
+            state.changeSelf({ knownCode, newDevices: state.self.newDevices.filter((id) => id !== knownCode) }));
     }
 
     /** The chain of this account after a new request. */

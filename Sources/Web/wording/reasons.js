@@ -42,6 +42,7 @@ export const reasons = () => ({
     BACKUP_DAMAGED: t("The server has changed or lost a part of your backup. Tell the people who run it."),
     BACKUP_FULL: t("Your backup is full. Ask the people who run this server for more room."),
     CODE_INCOMPLETE: t("Your chats are not saved for this recovery code. Replace the code."),
+    CODE_UNCONFIRMED: t("This device saves no backup until you confirm in Settings, Recovery that the code is yours."),
     CODE_ENDED: t("The account was taken back. Set a password with your link, and enter that one here."),
     CODE_PROTECTED: t("The password was set without the old one. This works again three days after that."),
     NO_LINK: t("No device is waiting. Log in on the new one first."),

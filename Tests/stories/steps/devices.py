@@ -5,6 +5,7 @@ import json
 from operators.restoring.case import admin
 
 from ..model import password
+from ..sites import knows
 from ..step import Declined, Step
 from .restoring import require
 
@@ -23,6 +24,9 @@ def lose_all(world, name):
 
 def recovery(world, name, verb):
     account, device = world.model.holder(name), world.device(name)
+    if verb == "save" and knows(world.roost, "recovery", "confirm"):
+        # It saves too. Another device may have made the code.
+        verb = "confirm"
     return device.run(account.home, "recovery", verb, "--password", account.password).stdout
 
 

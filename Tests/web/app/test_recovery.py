@@ -265,8 +265,10 @@ def test_two_devices_a_replaced_code_and_a_forgotten_password(world):
     mira.see(".card", "Another device has made a recovery code")
     act(second, "await home.client.remove(home.chats.get(value).last)", jonas.name)
     save(second)
+    same(act(mira, "return home.backups.save().catch(({ code }) => code)"), "CODE_UNCONFIRMED")
     mira.page.reload()
-    mira.see(".app")
+    mira.see(".card", "this device saves no backup")
+    mira.push("It is mine")
     until("a backup by itself", lambda: [backup["code"] for backup in mira.api("GET", "me/backup")["backups"]]
           == [act(mira, "return home.client.trust.code")] * 2)
 
@@ -284,14 +286,63 @@ def test_two_devices_a_replaced_code_and_a_forgotten_password(world):
     type_code(new, code)
     new.push("Bring them back")
     new.push("Done")
-    same([entry[1] for entry in act(new, HISTORY, jonas.name)], ["Kept"])
+    same([entry[1] for entry in act(new, HISTORY, jonas.name)], ["Kept", "Regretted"])
     mira.see("h1", "This browser was logged out")
     new.go("settings/recovery")
     new.click(".row", "Turn recovery off")
+    new.see("dialog", "This deletes the backups of")
     new.enter_password(NEW_PASSWORD)
     new.see(".row", "Make a code")
     # A save that was on its way takes itself back.
     until("no backup is left", lambda: new.api("GET", "me/backup")["backups"] == [])
+
+
+def with_two_backups(world):
+    """Both devices have saved "Both". Only the first has the message "Marmalade 0"."""
+    mira, jonas = world.pair()
+    mira.tell(jonas, "Both")
+    mira.tick("Both", "Read")
+    code, second = make_code(mira), link(world, mira)
+    second.open_chat(jonas.name)
+    second.see(".msg", "Both")
+    second.go("settings/recovery")
+    second.click(".room .row", "It is mine")
+    second.see(".row", "Back up now")
+    act(mira, FILL, {"chat": jonas.name, "count": 1})
+    for tab in mira, second:
+        save(tab)
+    mira.page.close()
+    return second, jonas.name, code
+
+
+def test_a_new_code_takes_over_the_backup_of_a_removed_device(world):
+    second, chat, old_code = with_two_backups(world)
+    act(second, "await home.client.removeDevice(home.client.trust.devices[0], value)", PASSWORD)
+    code = show_code(second, "Replace the code")
+    second.see("dialog", "(removed)")
+    review(second, "recovery-take-over")
+    assert second.page.evaluate("document.getElementById('old-code').validity.valueMissing")
+    second.page.fill("#old-code", old_code)
+    second.page.check("#kept")
+    second.enter_password()
+    second.see_no("dialog")
+    same([entry[1] for entry in act(recover(world, second.name, code), HISTORY, chat)], ["Marmalade 0: ", "Both"])
+
+
+def test_a_recovery_takes_an_old_code_and_leaves_out_a_stolen_device(world):
+    second, chat, old_code = with_two_backups(world)
+    code = make_code(second, "Replace the code")
+    act(second, "await home.client.remove({ ...home.chats.get(value).last, type: 'gone' })", chat)
+    save(second)
+    new = open_door(world.visit(second.name))
+    type_code(new, code)
+    new.see("dialog", "Without your old code")
+    review(new, "recovery-choice")
+    new.page.fill("#old-code", old_code)
+    new.page.locator("dialog .switch[id^=row-Device]").last.uncheck()
+    new.push("Bring them back")
+    new.push("Done")
+    same([entry[1] for entry in act(new, HISTORY, chat)], ["Both", "Marmalade 0: "])
 
 
 def test_a_backup_moves_between_browser_and_terminal(world):

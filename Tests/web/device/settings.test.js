@@ -17,6 +17,8 @@ scenario("settings: those of a restore and a block open", async () => {
     await mira.commands.catchUp();
     same([mira.trust.isRestoreNew, mira.trust.lostSinceMs], [true, sample.lostSinceMs]);
 
+    same((await mira.commands.forBackup()).knownCode, sample.knownCode);
+
     const { state } = mira.device;
     const [{ user: from, startMs, endMs }] = sample.blocks;
     const isRefused = (/** @type {number} */ atMs) =>
@@ -29,4 +31,12 @@ scenario("settings: those of a restore and a block open", async () => {
     const time = { backupAtMs: sample.changedAtMs + 1, restoredAtMs: sample.changedAtMs + 2, generation: 2 };
     await mira.connection.ask((device) => followRestore(device, history, time, true));
     same([state.self.isRestoreNew, state.self.restores?.slice(0, -1)], [false, sample.restores]);
+});
+
+scenario("settings: a device goes on with the recovery code for which release 0.7 has saved", async () => {
+    const [mira] = await signUp("mira");
+    await mira.close();
+    mira.records.set("backup", { code: "7165055921202458059" });
+    await mira.start();
+    same((await mira.commands.forBackup()).knownCode, "7165055921202458059");
 });

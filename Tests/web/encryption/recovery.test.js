@@ -1,11 +1,13 @@
-import { toBase64, toHex, utf8 } from "../../../Sources/Web/encryption/bytes.js";
+import { fromBase64, toBase64, toHex, utf8 } from "../../../Sources/Web/encryption/bytes.js";
 import { appendAll, emptyChain, isSameDevice } from "../../../Sources/Web/encryption/chain.js";
+import { entriesOf, savedOf } from "../../../Sources/Web/history/transfer.js";
 import { keysOf, readCode, setPassword } from "../../../Sources/Web/recovery/code.js";
 import { cut, merge, openHead, parse } from "../../../Sources/Web/recovery/format.js";
 import { holds, same, test } from "../suite.js";
 import { hex, load } from "../vectors.js";
 
 const vector = await load("recovery.json");
+const { records: shared, merges } = await load("backup.json");
 const chain = await appendAll(await emptyChain(vector.user), vector.chain.map(hex));
 const keys = await keysOf(vector.code, vector.user, chain.heads[1]);
 /** @param {Promise<unknown>} act */
@@ -59,4 +61,20 @@ test("a deletion or an edit in any backup wins", () => {
     const edited = (/** @type {object} */ record) => ({ ...record, edited: true });
     same(merge([[b, d, { id: "c" }], [a, edited(b), edited(c), { id: "d" }]]).filter(({ chat }) => chat),
         [a, edited(b)]);
+});
+
+/** @param {object[]} records With sorted fields, without undefined ones, and with the embedded JSON opened. */
+const opened = (records) => JSON.parse(JSON.stringify(records), (name, value) => {
+    const inner = name === "content" || name === "event" ? parse(fromBase64(value)) : value;
+    return inner.constructor === Object ? Object.entries(inner).sort() : inner;
+});
+
+test("each record of a backup is saved as it came", () => {
+    const entries = entriesOf(shared, "alice");
+    same(opened(entries.map((entry) => savedOf(entry) ?? {})), opened(shared.slice(0, -2)));
+    same(entries.slice(6, 8).map(({ type }) => type), ["gone", "lost"]);
+});
+
+test("backups are joined as the vectors say", () => {
+    for (const { rule, backups, merged } of merges) same(opened(merge(backups)), opened(merged), rule);
 });

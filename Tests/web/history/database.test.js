@@ -92,6 +92,7 @@ if (typeof document !== "undefined") {
         });
         const turn = received(99, { type: "second turn", startMs: 0, restoredAtMs: 0n, messages: [] });
         await store(Object.entries(sample.payloads));
+        same([...(await database.goneIds()).values()], [false]);
         await save(database, [turn, received(1), own(2, {})]);
         const [entry] = await database.entries("jonas");
         await database.change(async ({ store }) => void await store.put({ ...entry, ...sample.entry }));

@@ -12,10 +12,12 @@ extension History {
     private static let clockSlack: Int64 = 15_000
 
     /// Brings the mark of a message up to date, if it is sent. A new message is reported by its caller.
+    /// A loss from a backup stays: the receipts and reports behind it are not here.
     func settle(_ id: Message.ID, isNew: Bool = false) throws {
         let sql = """
             SELECT id, conversation, time, hash, lifetime, sentOn, sentNumber, origin, originNumber, status, loss
-            FROM message WHERE id = ? AND hash IS NOT NULL AND (status <= ? OR loss IS NOT NULL)
+            FROM message WHERE id = ? AND hash IS NOT NULL
+            AND (status <= ? OR loss IS NOT NULL AND (isLocal OR coalesce(stream, sentOn) IS NOT NULL))
             """
         guard let row = try rows(sql, [id, Message.Status.read.rawValue]).first else { return }
         var fate = try fate(of: row)

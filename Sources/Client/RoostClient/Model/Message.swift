@@ -142,7 +142,10 @@ extension RoostClient {
 private func sentence(of note: RoostClient.Message.Note?, about author: String) -> String {
     switch note {
     case .newIdentity: "\(author) has a new identity"
-    case .devicesReplaced: "the server has gone back, and shows other devices of \(author)"
+    case .devicesReplaced, .devicesOffered: "the server has gone back, and shows other devices of \(author)"
+    case .chainsDiffer: "the server shows you and \(author) different devices"
+    case .membersDiffer: "the server shows you and \(author) different members"
+    case .stranger: "no member has added \(author), who cannot read this group"
     case .memberReturned: "a restore of the server has brought \(author) back"
     case .memberMissing: "a restore of the server has taken \(author) out"
     case .groupRestored:

@@ -1,10 +1,13 @@
 import Foundation
+import RoostCore
 
 /// The JSON of a backup, which the browser client reads and writes too.
-enum BackupFormat {
-    /// A message, an event of a group, or only the id of a message that was deleted.
-    struct Record: Codable {
+package enum BackupFormat {
+    /// A message, an event, or only the id of a message that was deleted.
+    package struct Record: Codable, Equatable, Sendable {
         var id: Data?
+        /// The id of a message that the writer lacks, and that other backups may have.
+        var had: Data?
         var chat: String?
         var author: String?
         var atMs: Int64?
@@ -15,6 +18,40 @@ enum BackupFormat {
         var folded: Bool?
         var mark: String?
         var reactions: [String: String]?
+        var loss: RoostClient.Message.Loss?
+        var origin: Place?
+        var received: Place?
+    }
+
+    /// Where later receipts name a message: device, stream and number.
+    struct Place: Codable, Equatable {
+        /// `nil` if the place cannot be read. That must not cost the message.
+        private(set) var key: StreamKey?
+        private(set) var number: Int64 = 0
+
+        init?(column: String?, number: Int64?) {
+            let ids: [UInt64] = column?.split(separator: ":").compactMap { UInt64($0) } ?? []
+            guard ids.count == 2, let number, number > 0 else { return nil }
+            key = StreamKey(device: DeviceID(ids[0]), stream: StreamID(ids[1]))
+            self.number = min(number, 1 << 40)
+        }
+
+        init(from decoder: any Decoder) {
+            do {
+                var list = try decoder.unkeyedContainer()
+                let column: String = try list.decode(String.self) + ":" + list.decode(String.self)
+                let place: Place? = Place(column: column, number: try list.decode(Int64.self))
+                (key, number) = (place?.key, place?.number ?? 0)
+            } catch {
+                key = nil
+            }
+        }
+
+        func encode(to encoder: any Encoder) throws {
+            var list = encoder.unkeyedContainer()
+            try list.encode(contentsOf: key?.column.split(separator: ":").map(String.init) ?? [])
+            try list.encode(number)
+        }
     }
 
     struct Part: Codable {
@@ -43,7 +80,7 @@ enum BackupFormat {
         /// Returns a part if this record ends one.
         mutating func add(_ record: Record) throws -> [UInt8]? {
             let json: Data = try History.json(record)
-            let place: Int = record.id?.suffix(2).reduce(0) { $0 << 8 | Int($1) } ?? 1
+            let place: Int = (record.id ?? record.had)?.suffix(2).reduce(0) { $0 << 8 | Int($1) } ?? 1
             held.append((json, place))
             bytes += json.count
             return bytes > Cutter.bytesMax || held.count >= 256 && place % 2048 == 0 ? take(held.count) : nil
@@ -75,21 +112,36 @@ enum BackupFormat {
         json + [UInt8](repeating: UInt8(ascii: " "), count: -json.count & 4095)
     }
 
-    /// Joins backups, the latest first. A deletion in any of them wins, and so does an edit.
-    static func merge(_ backups: [[Record]]) -> [Record] {
-        var (merged, places) = ([Record](), [Data: Int]())
+    /// Joins backups, the latest first. A deletion for everyone in any of them wins, and so does an edit.
+    package static func merge(_ backups: [[Record]]) -> [Record] {
+        let ids: Set<Data> = Set(backups.joined().compactMap(\.id))
+        var (merged, places, writers) = ([Record](), [Data: Int](), [Data: Int]())
         for (number, backup) in backups.enumerated() {
-            for record in backup {
-                let name: Data = record.id ?? Data("\(record.chat ?? "") \(record.atMs ?? 0)".utf8)
-                guard let place = places[name], number > 0 || record.id != nil else {
-                    places[name] = merged.count
-                    merged.append(record)
+            for record in backup where record.had.map(ids.contains) != true {
+                guard let id = record.id else {
+                    // One backup can have several lines of the same time.
+                    let name: Data = record.had ?? Data("\(record.chat ?? "") \(record.atMs ?? 0)".utf8)
+                    if writers[name] == nil { writers[name] = number }
+                    if writers[name] == number { merged.append(record) }
                     continue
                 }
-                let isNewer: Bool = record.edited == true && merged[place].edited != true && merged[place].chat != nil
-                if record.chat == nil || isNewer { merged[place] = record }
+                if let place = places[id] {
+                    merged[place] = join(merged[place], record)
+                } else {
+                    places[id] = merged.count
+                    merged.append(record)
+                }
             }
         }
         return backups.count > 1 ? merged.sorted { $0.atMs ?? 0 < $1.atMs ?? 0 } : merged
+    }
+
+    private static func join(_ later: Record, _ earlier: Record) -> Record {
+        guard later.chat != nil, earlier.chat != nil else { return Record(id: later.id) }
+        var joined: Record = earlier.edited == true && later.edited != true ? earlier : later
+        if let marked = [later, earlier].first(where: { $0.mark != nil || $0.loss != nil }) {
+            (joined.mark, joined.loss) = (marked.mark, marked.loss)
+        }
+        return joined
     }
 }

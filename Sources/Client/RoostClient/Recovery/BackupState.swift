@@ -4,6 +4,8 @@ import RoostCore
 /// What a device remembers of its own backup. If it is lost, the next backup uploads all parts again.
 struct BackupState: Codable {
     static let name = "backup"
+    /// The setting with the id of the code that the person has made, used or confirmed here.
+    static let knownCodeName: String = "knownCode"
 
     /// The id and the prekey of the code for which the head was encrypted.
     var code: String?
@@ -32,6 +34,8 @@ struct BackupSchedule {
     var dueAt = Instant.zero + .seconds(10)
     /// SQLite's count of changed rows at the start of the last backup, and that backup's own.
     var changes: Int?
+    /// The code of which a notice has told since the client was opened.
+    var toldCode: UInt64?
 }
 
 /// The answer to `GET /v1/me/backup`.
@@ -55,7 +59,7 @@ extension RoostClient {
     public struct BackupStatus: Equatable, Sendable {
         /// Whether the account has a recovery code. Without one, nothing is saved.
         public let hasCode: Bool
-        /// When this device last saved a change.
+        /// When this device last saved a change for that code.
         public let savedAt: Date?
         /// The size of the backups of all devices.
         public let bytes: Int
@@ -63,6 +67,8 @@ extension RoostClient {
         public let bytesMax: Int
         /// How many files of messages had expired, or did not fit.
         public let filesLeftOut: Int
+        /// The code's id, while this device saves nothing until ``RoostClient/confirmRecoveryCode(_:)``.
+        public let unconfirmedCode: Device.ID?
     }
 
     /// What a recovery has brought back.
@@ -77,6 +83,11 @@ extension RoostClient {
 }
 
 extension RoostClient.Failure {
+    /// Nothing was saved: see ``RoostClient/confirmRecoveryCode(_:)``.
+    public static let codeUnconfirmed: Self = .refused(
+        code: "CODE_UNCONFIRMED",
+        text: "another device has made the recovery code: this one saves nothing until you confirm that it is yours")
+
     static let codeWithoutKey: Self = .invalid(
         reason: "your recovery code has ended or lacks its key: make a new code to save")
 

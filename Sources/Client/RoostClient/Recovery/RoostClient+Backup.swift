@@ -9,34 +9,28 @@ import RoostFiles
 
 /// Writes this device's backup.
 extension RoostClient {
-    private struct BackupChange: Encodable {
-        let code: String
-        var parts: [String]?
-        var attachments: [String]?
-        var head: String?
-        var remove: [String]?
-        var drop: [String]?
-    }
-
     private static let checkPauseMs: Int64 = 7 * 24 * 3_600_000
 
     /// Fetches the state of the backup.
     public func backupStatus() async throws(Failure) -> BackupStatus {
         try await refreshKeys(of: try ownDevice().user)
         let (listing, saved) = (try await backupListing(), try backupState())
+        let code: String? = try ownChain().recoveryCode.map { String($0.device) }
         return BackupStatus(
-            hasCode: hasRecoveryCode, savedAt: hasRecoveryCode ? saved.savedAtMs.map(Date.init(milliseconds:)) : nil,
-            bytes: listing.bytes, bytesMax: listing.bytesMax, filesLeftOut: saved.leftOut.count)
+            hasCode: hasRecoveryCode, savedAt: saved.code == code ? saved.savedAtMs.map(Date.init(milliseconds:)) : nil,
+            bytes: listing.bytes, bytesMax: listing.bytesMax, filesLeftOut: saved.leftOut.count,
+            unconfirmedCode: try unconfirmedCode())
     }
 
     /// Saves what has changed since the last backup, if the account has a recovery code. An open client does that about
-    /// once a minute. Call it before the app ends.
+    /// once a minute. Call it before the app ends. It can throw ``Failure/codeUnconfirmed``.
     public func backUp() async throws(Failure) { try await backUp(checkingFiles: false) }
 
     /// The same. It can first ask whether the nodes still have each file, which otherwise happens once a week.
     public func backUp(checkingFiles: Bool) async throws(Failure) {
         try await wait(to: "save the backup", timeout: .seconds(600)) { !backupSchedule.isRunning }
         guard state == .ready, let code = machine?.encryption.keys.ownChain.recoveryCode else { return }
+        guard try unconfirmedCode() == nil else { throw .codeUnconfirmed }
         let (begin, changes) = (now.instant, try read { $0.db.totalChangesCount })
         backupSchedule.isRunning = true
         defer {
@@ -63,6 +57,11 @@ extension RoostClient {
             machine?.isOnline == true, try read({ $0.db.totalChangesCount }) != backupSchedule.changes
         else { return }
         backupSchedule.dueAt = now.instant + .seconds(60)
+        if let code = try unconfirmedCode() {
+            guard state == .ready, backupSchedule.toldCode != code else { return }
+            backupSchedule.toldCode = code
+            return emit(.notice(.deviceAdded(code)))
+        }
         Task {
             do throws(Failure) { try await backUp() } catch { report(error) }
         }
@@ -141,13 +140,13 @@ extension RoostClient {
         var (used, files) = ([(String, BackupFormat.Part)](), [String]())
         var isAtEnd = false
         while !isAtEnd {
-            let page = try read { try $0.backupRecords(after: last) }
-            var ready: [[UInt8]] = try page.compactMap { $0.1 }.compactMap { try cutter.add($0) }
-            files += page.compactMap { $0.file?.description }
+            let page = try read { try BackupRecords($0).page(after: last) }
+            var ready: [[UInt8]] = try page.compactMap { $0.record }.compactMap { try cutter.add($0) }
+            files += page.compactMap { $0.file }
             (last, isAtEnd) = (page.last?.id ?? last, page.isEmpty)
             if isAtEnd {
                 ready += cutter.finish()
-                ready += try read { try $0.goneRecords() }.compactMap { try cutter.add($0) }
+                ready += try read { try BackupRecords($0).gone() }.compactMap { try cutter.add($0) }
                 ready += cutter.finish()
             }
             for json in ready {
@@ -208,6 +207,15 @@ extension RoostClient {
     private func patchBackup(_ change: BackupChange) async throws(Failure) -> Unkept {
         try await request(.PATCH, "/v1/me/backup", change, as: Unkept.self)
     }
+}
+
+private struct BackupChange: Encodable {
+    let code: String
+    var parts: [String]?
+    var attachments: [String]?
+    var head: String?
+    var remove: [String]?
+    var drop: [String]?
 }
 
 /// The files that the nodes have not taken into a backup.

@@ -3,13 +3,22 @@ import NIOHTTP1
 import RoostCore
 import RoostDevice
 import RoostEncryption
-import RoostFiles
 
 extension RoostClient {
-    private struct LoadedBackup {
-        let device: String
-        let head: BackupFormat.Head
-        var records: [BackupFormat.Record] = []
+    /// The backups of the account, in the order in which their devices were linked.
+    public func backups() async throws(Failure) -> [DeviceBackup] { try await DeviceBackup.all(of: self) }
+
+    /// On a linked device: adds the messages of the backups that the present or a replaced code opens. It changes no
+    /// message that is here, and no mark of trust. Then call ``backUp()``.
+    public func takeOver(_ selection: BackupSelection, code: String) async throws(Failure) -> Recovery {
+        guard state == .ready else { throw .notLinked }
+        try await refreshKeys(of: try ownDevice().user)
+        let opened: OpenedBackups = try await OpenedBackups(of: self, code: code, selection)
+        try step { step in
+            try opened.records.forEach(BackupRecords(step.history).restore)
+            for conversation in try step.history.conversations() { step.history.emit(.conversation(conversation)) }
+        }
+        return opened.summary
     }
 
     /// On a device that is logged in: links it with the recovery code, and brings back the history of all backups.
@@ -19,28 +28,29 @@ extension RoostClient {
     public func recover(
         code typed: String, removingOtherDevices: Bool = false, skippingDamage: Bool = false
     ) async throws(Failure) -> Recovery {
-        let (code, own) = (try RoostClient.code(typed: typed), try ownDevice())
+        try await recover(
+            BackupSelection(skipsDamage: skippingDamage), code: typed, removingOtherDevices: removingOtherDevices)
+    }
+
+    /// The same with some of the ``backups()``.
+    public func recover(_ selection: BackupSelection, code: String, removingOtherDevices: Bool) async throws(Failure)
+        -> Recovery
+    {
+        let own: OwnDevice = try ownDevice()
         try await refreshKeys(of: own.user)
-        let chain: DeviceChain = try ownChain()
-        let keys = try Failure.converting { try code.keys(of: own.user, identity: chain.identity ?? []) }
-        guard keys.isListed(in: chain) else { throw .wrongRecoveryCode }
-        let (backups, isDamaged) = try await loadBackups(in: chain, with: keys)
-        guard skippingDamage || !isDamaged else { throw .backupDamaged }
+        let keys: RecoveryKeys = try ownChain().keys(ofTypedCode: code)
+        guard keys.isListed(in: try ownChain()) else { throw .wrongRecoveryCode }
+        let opened: OpenedBackups = try await OpenedBackups(of: self, code: code, selection)
         let others = try await devices().filter {
             $0.isLinked && !$0.isCurrent && (removingOtherDevices || $0.addedAt == nil)
         }
         try await add(own.party, inPlaceOf: others.map { DeviceID($0.id) }, by: keys.own)
         if removingOtherDevices { try await endOtherLogins() }
         try await publish(prekey: keys.prekey.published, ofCode: keys.own.device)
-        let records: [BackupFormat.Record] = BackupFormat.merge(backups.map(\.records))
-        var saved: BackupState = try backupState()
-        // The operator may still repair a damaged backup, so it stays.
-        (saved.absorbed, saved.digest) = (isDamaged ? [] : backups.map(\.device), nil)
-        for backup in backups { saved.apps.merge(backup.head.apps) { newer, _ in newer } }
+        try confirmRecoveryCode(keys.own.device.rawValue)
         try step { step in
-            try records.forEach(step.history.restore)
-            try step.history.setValue(saved, named: BackupState.name)
-            try restore(backups.map(\.head), with: keys, in: step.history)
+            try opened.absorb(into: step.history)
+            try restore(opened.backups.map(\.head), with: keys, in: step.history)
         }
         try await wait(to: "publish this device's keys") { state == .ready }
         try step { step in
@@ -49,9 +59,7 @@ extension RoostClient {
                 try step.history.write(.latestRequest(beforeMs: UInt64(clamping: try step.history.nodeTime)), to: name)
             }
         }
-        return Recovery(
-            savedAt: backups.first.map { Date(milliseconds: $0.head.savedAtMs) },
-            messages: records.count { $0.content != nil }, isDamaged: isDamaged)
+        return opened.summary
     }
 
     /// The code has removed the linked devices. Logins that were never linked end without the password.
@@ -90,48 +98,5 @@ extension RoostClient {
             return machine?.encryption.keys.members(of: group)?.isAgreed == true
         }
         for conversation in try history.conversations() { history.emit(.conversation(conversation)) }
-    }
-
-    /// The latest first.
-    private func loadBackups(in chain: DeviceChain, with keys: RecoveryKeys) async throws(Failure) -> (
-        [LoadedBackup], isDamaged: Bool
-    ) {
-        var (loaded, isDamaged) = ([LoadedBackup](), false)
-        for listed in try await backupListing().backups.filter({ $0.code == String(keys.own.device) }).suffix(8) {
-            let head: BackupFormat.Head? = try await load(backupFile: listed.head) {
-                try BackupHead.open($0, of: DeviceID(listed.device) ?? 0, in: chain, with: keys)
-            }
-            guard let head else {
-                isDamaged = true
-                continue
-            }
-            var backup = LoadedBackup(device: listed.device, head: head)
-            for part in head.parts {
-                let records: [BackupFormat.Record]? = try await load(backupFile: part.id) {
-                    try Primitives.open($0, key: SecretBytes(Array(part.key)), aad: [])
-                }
-                if let records { backup.records += records } else { isDamaged = true }
-            }
-            loaded.append(backup)
-        }
-        return (loaded.sorted { $0.head.savedAtMs > $1.head.savedAtMs }, isDamaged)
-    }
-
-    /// `nil` if the file is gone or changed.
-    private func load<Value: Decodable>(backupFile name: String, open: ([UInt8]) throws -> [UInt8])
-        async throws(Failure) -> Value?
-    {
-        guard let id = FileID(name) else { return nil }
-        do {
-            let bytes: [UInt8] = try await request(.GET, "/v1/media/\(id)")
-            var hasher = FileHasher()
-            hasher.update(bytes)
-            return hasher.id() == id ? try JSONDecoder().decode(Value.self, from: Data(try open(bytes))) : nil
-        } catch let failure as Failure {
-            guard case .refused("MEDIA_GONE", _) = failure else { throw failure }
-            return nil
-        } catch {
-            return nil
-        }
     }
 }

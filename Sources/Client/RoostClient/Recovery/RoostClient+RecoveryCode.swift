@@ -10,7 +10,8 @@ extension RoostClient {
     public var hasRecoveryCode: Bool { machine?.encryption.keys.ownChain.recoveryCode != nil }
 
     /// Makes a recovery code, which replaces an earlier one. Show it to the person: no device stores it. Then call
-    /// ``backUp()``, because the new code opens no earlier backup.
+    /// ``backUp()``, because the new code opens no earlier backup. Those of removed devices go: show
+    /// ``backups()`` first.
     public func makeRecoveryCode(password: String) async throws(Failure) -> String {
         guard state == .ready else { throw .notLinked }
         var random = GeneratedRandomness(SystemRandomNumberGenerator())
@@ -21,8 +22,26 @@ extension RoostClient {
         let old: [DeviceID] = chain.devices.map(\.id).filter(\.isRecoveryCode)
         try await add(keys.own.party, inPlaceOf: old + loggedOut, by: try ownDevice(), password: password)
         try await publish(prekey: keys.prekey.published, ofCode: keys.own.device)
-        try read { try $0.dismiss(.deviceAdded(keys.own.device.rawValue)) }
+        try confirmRecoveryCode(keys.own.device.rawValue)
         return code.shown
+    }
+
+    /// Lets this device save for a code that another device has made. Ask the person first: a thief may have made it.
+    /// The id is that of ``Notice/deviceAdded(_:)`` or ``BackupStatus/unconfirmedCode``.
+    public func confirmRecoveryCode(_ id: Device.ID) throws(Failure) {
+        guard try ownChain().recoveryCode?.device.rawValue == id else { throw .wrongRecoveryCode }
+        try read {
+            try $0.setValue(String(id), named: BackupState.knownCodeName)
+            try $0.dismiss(.deviceAdded(id))
+        }
+    }
+
+    /// Release 0.7 has stored only the code for which it has saved.
+    func unconfirmedCode() throws(Failure) -> Device.ID? {
+        guard let id = try ownChain().recoveryCode?.device.rawValue else { return nil }
+        var known: String? = try read { try $0.value(String.self, named: BackupState.knownCodeName) }
+        if known == nil { known = try backupState().code }
+        return known == String(id) ? nil : id
     }
 
     /// Ends the recovery code, and deletes the backups of all devices.
@@ -36,7 +55,7 @@ extension RoostClient {
     /// end the recovery code nor delete the account.
     public func resetPassword(to password: String) async throws(Failure) {
         guard state == .ready else { throw .notLinked }
-        try await RoostClient.set(password, by: try ownDevice(), token: try credentials().token, at: network.nodes)
+        try await ownDevice().set(password, token: try credentials().token, at: network.nodes)
     }
 
     /// Sets a new password with the recovery code. Then log in, and call
@@ -46,25 +65,10 @@ extension RoostClient {
     ) async throws(Failure) {
         let keys = try Failure.converting { try code(typed: recoveryCode).keys(of: try userName(name), identity: []) }
         do {
-            try await set(password, by: keys.own, token: nil, at: try addresses(nodes))
+            try await keys.own.set(password, token: nil, at: try addresses(nodes))
         } catch {
             throw error == .wrongCredentials ? .wrongRecoveryCode : error
         }
-    }
-
-    private static func set(_ password: String, by own: OwnDevice, token: String?, at nodes: [NodeAddress])
-        async throws(Failure)
-    {
-        struct Answer: Decodable { let challenge: Data }
-        var body: [String: String] = ["name": own.user.text, "device": String(own.device)]
-        let first: HTTPAnswer = try await exchange(.POST, "/v1/recovery", body, token: token, nodes: nodes)
-        guard first.isSuccess else { throw Failure(first) }
-        let challenge = Array(try decode(Answer.self, from: first.body).challenge)
-        let signature: [UInt8] = try Failure.converting { try own.sign(password: password, challenge: challenge) }
-        body["password"] = password
-        body["signature"] = Data(signature).base64EncodedString()
-        let second: HTTPAnswer = try await exchange(.POST, "/v1/recovery", body, token: token, nodes: nodes)
-        guard second.isSuccess else { throw Failure(second) }
     }
 
     static func code(typed: String) throws(Failure) -> RecoveryCode {
@@ -118,4 +122,24 @@ extension RoostClient.Failure {
     /// The server has changed or lost a file of a backup. Nothing was restored.
     public static let backupDamaged = Self.refused(
         code: "BACKUP_DAMAGED", text: "the server has changed or lost a part of your backup: tell its operator")
+}
+
+extension OwnDevice {
+    /// Sets a password by the signature of a device or a code.
+    fileprivate func set(_ password: String, token: String?, at nodes: [NodeAddress])
+        async throws(RoostClient.Failure)
+    {
+        struct Answer: Decodable { let challenge: Data }
+        var body: [String: String] = ["name": user.text, "device": String(device)]
+        let first: HTTPAnswer = try await RoostClient.exchange(.POST, "/v1/recovery", body, token: token, nodes: nodes)
+        guard first.isSuccess else { throw RoostClient.Failure(first) }
+        let challenge = Array(try RoostClient.decode(Answer.self, from: first.body).challenge)
+        let signature: [UInt8] = try RoostClient.Failure.converting {
+            try sign(password: password, challenge: challenge)
+        }
+        body["password"] = password
+        body["signature"] = Data(signature).base64EncodedString()
+        let second: HTTPAnswer = try await RoostClient.exchange(.POST, "/v1/recovery", body, token: token, nodes: nodes)
+        guard second.isSuccess else { throw RoostClient.Failure(second) }
+    }
 }

@@ -110,6 +110,7 @@ extension RoostClient {
         case .membersDiffer(let group, let user): try tell(.membersDiffer(group: group.text, user: user.text))
         case .deviceAdded(let device):
             try tell(.deviceAdded(device.rawValue))
+            if device.isRecoveryCode { backupSchedule.toldCode = device.rawValue }
             guard machine?.encryption.isListed == true else { return }
             try step.history.tellOwnDevicesLifetimes()
             try PastBlocks(step.history).tellOwnDevices()

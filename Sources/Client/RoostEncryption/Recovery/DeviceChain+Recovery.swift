@@ -22,6 +22,11 @@ extension DeviceChain {
         return Array(next.entries.dropFirst(entries.count))
     }
 
+    /// Orders devices by their linking, also removed ones. Unlike names and times, no device can change that.
+    public func hasAdded(_ device: DeviceID, before other: DeviceID) -> Bool {
+        (index(adding: device) ?? .max) < (index(adding: other) ?? .max)
+    }
+
     /// Whether a recovery code has added the device.
     func wasRecovered(_ device: DeviceID) -> Bool {
         guard let index = index(adding: device) else { return false }

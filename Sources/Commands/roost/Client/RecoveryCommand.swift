@@ -1,13 +1,17 @@
 import ArgumentParser
 import Foundation
 import RoostClient
+import RoostCore
 
 /// `roost recovery`
 struct RecoveryCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "recovery", abstract: "Keep your identity and your chats when you lose your devices.",
         discussion: "With a recovery code, each of your devices saves an encrypted backup on the server.",
-        subcommands: [Status.self, New.self, Save.self, Use.self, Off.self, SetPassword.self],
+        subcommands: [
+            Status.self, List.self, New.self, Confirm.self, Save.self, Use.self, TakeOver.self, Off.self,
+            SetPassword.self,
+        ],
         defaultSubcommand: Status.self)
 
     struct Options: ParsableArguments {
@@ -20,6 +24,78 @@ struct RecoveryCommand: AsyncParsableCommand {
 
         func password(_ prompt: String = "Your password: ") throws -> String {
             try Password.find(client.password, prompt: prompt)
+        }
+
+        /// A script gives the password beforehand, also if it runs in a terminal.
+        func questions(for opened: RoostClient) -> BackupQuestions {
+            let given: String? = client.password ?? ProcessInfo.processInfo.environment["ROOST_PASSWORD"]
+            return BackupQuestions(client: opened, isAsking: given == nil && isatty(STDIN_FILENO) == 1)
+        }
+    }
+
+    struct Reading: ParsableArguments {
+        @Flag(help: "Restore what is left of a damaged backup.") var skipDamage: Bool = false
+        @Option(help: ArgumentHelp("Leave out the backup of a stolen device. Repeatable.", valueName: "device"))
+        var without: [UInt64] = []
+
+        var selection: BackupSelection { BackupSelection(leftOut: Set(without), skipsDamage: skipDamage) }
+
+        func code() throws -> String {
+            let typed: String? =
+                isatty(STDIN_FILENO) == 1
+                ? getpass("Recovery code: ").map { String(cString: $0) }
+                : AnyIterator { readLine() }.prefix(20).joined()
+            guard let code = typed, !code.isEmpty else {
+                throw ValidationError("no recovery code: write it to standard input")
+            }
+            return code
+        }
+    }
+
+    struct List: AsyncParsableCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "List the backups, in the order in which their devices were linked.")
+        @OptionGroup var options: Options
+
+        func run() async throws {
+            try await options.run { client in
+                for backup in try await client.backups() {
+                    print(backup.words.escapedForTerminal + (backup.needsEarlierCode ? ": for an earlier code" : ""))
+                }
+            }
+        }
+    }
+
+    struct Confirm: AsyncParsableCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Save this device's chats for the code that you have made on another one.")
+        @OptionGroup var options: Options
+
+        func run() async throws {
+            try await options.run { client in
+                guard await client.state == .ready else { throw ChatFailure.notLinked }
+                if let code = try await client.backupStatus().unconfirmedCode {
+                    try options.questions(for: client).confirm("Whoever has the code can read your chats. Is it yours?")
+                    try await client.confirmRecoveryCode(code)
+                }
+                try await Save.save(client)
+            }
+        }
+    }
+
+    struct TakeOver: AsyncParsableCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "On a linked device: add the chats of other devices' backups.",
+            discussion: "The code comes from standard input or a prompt. It can be one that was replaced.")
+        @OptionGroup var options: Options
+        @OptionGroup var reading: Reading
+
+        func run() async throws {
+            let (code, selection) = (try reading.code(), reading.selection)
+            try await options.run { client in
+                try await client.backups().require(selection.leftOut)
+                print(try await options.questions(for: client).takeOver(selection, code: code))
+            }
         }
     }
 
@@ -43,6 +119,7 @@ struct RecoveryCommand: AsyncParsableCommand {
 
         func run() async throws {
             try await options.run { client in
+                if await client.state == .ready { try await options.questions(for: client).beforeNewCode() }
                 print(try await client.makeRecoveryCode(password: try options.password()))
                 Output.warning("Write this code down: it is shown once. Whoever has it can read your chats.")
                 try await client.backUp()
@@ -54,14 +131,14 @@ struct RecoveryCommand: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Check and save the backup now.")
         @OptionGroup var options: Options
 
-        func run() async throws {
-            try await options.run { client in
-                guard await client.state == .ready else { throw ChatFailure.notLinked }
-                let before = try await client.backupStatus()
-                guard before.hasCode else { throw ChatFailure(before.words) }
-                try await client.backUp(checkingFiles: true)
-                print(try await client.backupStatus().words)
-            }
+        func run() async throws { try await options.run { try await Save.save($0) } }
+
+        static func save(_ client: RoostClient) async throws {
+            guard await client.state == .ready else { throw ChatFailure.notLinked }
+            let before: RoostClient.BackupStatus = try await client.backupStatus()
+            guard before.hasCode, before.unconfirmedCode == nil else { throw ChatFailure(before.words) }
+            try await client.backUp(checkingFiles: true)
+            print(try await client.backupStatus().words)
         }
     }
 
@@ -72,17 +149,11 @@ struct RecoveryCommand: AsyncParsableCommand {
                 "The code comes from standard input or a prompt. The password that you give becomes your new one.")
         @OptionGroup var options: Options
         @Flag(help: "Log out all other devices, such as the lost one.") var removeOthers = false
-        @Flag(help: "Restore what is left of a damaged backup.") var skipDamage = false
+        @OptionGroup var reading: Reading
 
         func run() async throws {
             let directory: DeviceDirectory = try await options.client.directory(of: options.user)
-            let typed: String? =
-                isatty(STDIN_FILENO) == 1
-                ? getpass("Recovery code: ").map { String(cString: $0) }
-                : AnyIterator { readLine() }.prefix(20).joined()
-            guard let code = typed, !code.isEmpty else {
-                throw ValidationError("no recovery code: write it to standard input")
-            }
+            let code: String = try reading.code()
             let password: String = try options.password("New password: ")
             try await ChatFailure.escaping {
                 try await RoostClient.resetPassword(
@@ -102,11 +173,10 @@ struct RecoveryCommand: AsyncParsableCommand {
 
         private func recover(with code: String, login: Options) async throws {
             try await login.client.serve(login.user) { client, _ in
+                let selection: BackupSelection = try await options.questions(for: client).beforeRecovery(
+                    reading.selection, removesOthers: removeOthers)
                 do {
-                    print(
-                        try await client.recover(
-                            code: code, removingOtherDevices: removeOthers, skippingDamage: skipDamage
-                        ).words)
+                    print(try await client.recover(selection, code: code, removingOtherDevices: removeOthers).words)
                 } catch let failure as RoostClient.Failure where failure == .backupDamaged {
                     throw ChatFailure("\(failure). To restore the rest, add --skip-damage")
                 }
@@ -129,7 +199,10 @@ struct RecoveryCommand: AsyncParsableCommand {
         @OptionGroup var options: Options
 
         func run() async throws {
-            try await options.run { try await $0.removeRecoveryCode(password: try options.password()) }
+            try await options.run { client in
+                try await options.questions(for: client).beforeTurningOff()
+                try await client.removeRecoveryCode(password: try options.password())
+            }
             print("You have no recovery code and no backup now.")
         }
     }
@@ -149,6 +222,7 @@ struct RecoveryCommand: AsyncParsableCommand {
 extension RoostClient.BackupStatus {
     fileprivate var words: String {
         guard hasCode else { return "You have no recovery code. To make one: roost recovery new" }
+        guard unconfirmedCode == nil else { return "Not saved: \(RoostClient.Failure.codeUnconfirmed.withAdvice)" }
         let time: String = savedAt.map { "Last saved \($0.words)." } ?? "This device has saved nothing yet."
         let files: String =
             filesLeftOut > 0 ? " Files that had expired, were lost or did not fit: \(filesLeftOut)." : ""
@@ -173,7 +247,7 @@ extension RoostClient {
         do {
             _ = try await withTimeout(.seconds(10)) { try await self.backUp() }
         } catch {
-            Output.warning("the backup was not saved: \(ChatFailure("\(error)"))")
+            Output.warning("the backup was not saved: \(ChatFailure(error.withAdvice))")
         }
     }
 }

@@ -404,6 +404,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/screens/service-worker.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/screens/settings/backup-choice.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/screens/settings/browser-settings.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/screens/settings/devices.js"

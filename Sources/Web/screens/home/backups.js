@@ -34,6 +34,7 @@ export class Backups {
         this.#timer = undefined;
         const { isClosed, isAway, client } = this.#home;
         if (isClosed || isAway || !client?.trust.code || client.trust.standing !== "listed") return;
+        if (client.trust.isCodeUnknown) return;
         await this.save().catch((error) => {
             if (["BACKUP_FULL", "CODE_INCOMPLETE", "MEDIA_FULL", "MEDIA_QUOTA"].includes(error.code)) {
                 this.#problem = explain(error);
@@ -63,11 +64,16 @@ export class Backups {
         const { client } = this.#home;
         /** @type {[string, () => void]} */
         const yes = [t("Recovery"), () => go("settings", "recovery")];
-        if (client.trust.isCodeNew) {
-            return [{
-                key: t("Another device has made a recovery code"), yes, no: [t("It is mine"), () => client.knowCode()],
-                text: t("Whoever has the code can read your chats. If that was not you, replace it."),
-            }];
+        const { code, isCodeNew, isCodeUnknown } = client.trust;
+        if (isCodeNew || isCodeUnknown) {
+            const risk = t("Whoever has the code can read your chats. If that was not you, replace it.");
+            // With the code in it, the card is drawn again for the next one.
+            const card = {
+                key: t("Another device has made a recovery code"), code, yes,
+                no: [t("It is mine"), () => client.knowCode(code)],
+                text: isCodeUnknown ? `${risk} ${t("Until you decide, this device saves no backup.")}` : risk,
+            };
+            return [/** @type {import("../list/cards.js").Card} */ (card)];
         }
         const text = this.#problem;
         return text ? [{ key: t("Your chats are not being saved"), text, yes, no: [t("Close"), () => this.#dismiss()] }]

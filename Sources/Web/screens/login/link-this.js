@@ -33,7 +33,7 @@ export class LinkThis extends Pane {
                 [t("Scan this, or type the letters")]),
             this.#code, this.#forged, this.alert, this.#recovery,
             make("div", { class: "btns apart" },
-                button(t("I have no other device"), () => this.#beginAgain(), "text-btn"),
+                button(t("I have no other device"), () => this.attempt(() => this.#beginAgain()), "text-btn"),
                 button(this.home.account.isBack ? t("Log out and delete the chats") : t("Log out"),
                     () => this.attempt(() => this.home.logOut()), "text-btn")));
         const renew = () => this.#isForged || this.#renew();
@@ -73,13 +73,14 @@ export class LinkThis extends Pane {
         });
     }
 
-    #beginAgain() {
+    async #beginAgain() {
+        const { backupsOf, drawDeletion } = await import("../settings/backup-choice.js");
         void askPassword(this.home.api, {
             title: t("Begin with a new identity?"), deed: t("Begin again"),
             text: t("You keep your name, contacts and groups. Your other devices are logged out, and their messages "
                 + "do not come here. Your contacts see that your safety number has changed."),
-            more: [this.home.client.trust.code && make("p", { class: "hint no" },
-                t("This also deletes your backup. Use your recovery code instead, if you have it."))],
+            more: [drawDeletion(await backupsOf(this.home)), this.home.client.trust.code
+                && make("p", { class: "hint no" }, t("Use your recovery code instead, if you have it."))],
             act: (password) => this.home.client.newIdentity(password),
         });
     }

@@ -4,7 +4,7 @@ import { icon, make } from "../../elements/make.js";
 import { button, choice, field, section } from "../../elements/parts.js";
 import { isRecoveryCode } from "../../encryption/chain.js";
 import { t, tParts } from "../../languages/text.js";
-import { deviceTitle, fullDate } from "../../wording/words.js";
+import { deviceTitle, explain, fullDate } from "../../wording/words.js";
 import { askPassword, codeInput } from "../login/proof.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
@@ -40,11 +40,7 @@ function drawDevice(home, { device, name = "", addedAtMs, current }, reload) {
     const since = addedAtMs ? t("since {date}", { date: fullDate(Number(addedAtMs)) })
         : t("The server does not list it. Remove it.");
     const symbol = /phone|android|ipad/i.test(name) ? "phone" : /roost|terminal/i.test(name) ? "terminal" : "laptop";
-    const click = () => askPassword(home.api, {
-        title: t("Remove {name}?", { name: title }), deed: t("Remove"),
-        text: t("It is logged out for good, and cannot read what is written from now on."),
-        act: (password) => home.client.removeDevice(device, password).then(reload),
-    });
+    const click = () => askToRemove(home, device, title, reload).catch((error) => toast(explain(error)));
     return make("div", { class: "row" }, icon(symbol),
         make("span", { class: "grow" }, current ? t("This browser") : title,
             make("span", { class: "hint" }, current && name ? `${title} · ${since}` : since)),
@@ -52,6 +48,18 @@ function drawDevice(home, { device, name = "", addedAtMs, current }, reload) {
         !current && make("button",
             { class: "text-btn small", "aria-label": t("Remove {name}", { name: title }), click },
             t("Remove")));
+}
+
+/** @param {Home} home @param {string} device @param {string} name @param {() => void} reload */
+async function askToRemove(home, device, name, reload) {
+    const { BackupChoice, backupsOf } = await import("./backup-choice.js");
+    const all = await backupsOf(home);
+    const backups = new BackupChoice(all, all.filter((one) => one.device === device && one.needsOldCode));
+    await askPassword(home.api, {
+        title: t("Remove {name}?", { name }), deed: t("Remove"), more: backups.content,
+        text: t("It is logged out for good, and cannot read what is written from now on."),
+        act: (password) => backups.takeOver(home).then(() => home.client.removeDevice(device, password)).then(reload),
+    });
 }
 
 /** @param {Home} home */

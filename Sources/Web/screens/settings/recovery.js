@@ -10,8 +10,10 @@ import { backupState } from "../../recovery/saving.js";
 import { clock, explain, fullDate, size } from "../../wording/words.js";
 import { askPassword, longCodeInput, passwordField, signOnOf } from "../login/proof.js";
 import { saveAs } from "../media/file-loading.js";
+import { BackupChoice, backupsOf, drawDeletion } from "./backup-choice.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
+/** @typedef {import("./backup-choice.js").Backup} Backup */
 
 /** @param {Home} home @param {() => void} reload */
 export async function recoveryPage(home, reload) {
@@ -21,19 +23,27 @@ export async function recoveryPage(home, reload) {
         + "The server keeps them encrypted and cannot read them. Disappearing and deleted messages stay out.");
     const password = (await signOnOf(api)).hasPassword && section(t("Password"),
         [action({ symbol: "lock", text: t("I have forgotten my password"), act: () => choosePassword(home) })]);
-    const act = () => showNewCode(home, reload);
+    const withBackups = (/** @type {(all: Backup[]) => unknown} */ ask) => () =>
+        backupsOf(home).then(ask, (error) => toast(explain(error)));
+    const act = withBackups((all) => showNewCode(home, all, reload));
     const renew = action({ symbol: "key", text: code ? t("Replace the code") : t("Make a code"), act });
     if (!code) return [section(t("Recovery code"), [renew], hint), password];
-    const end = () => askPassword(api, {
+    const end = withBackups((all) => askPassword(api, {
         title: t("Turn recovery off?"), deed: t("Turn it off"), act: (proof) => client.removeDevice(code, proof),
         text: t("Your code stops working, and the server deletes your backup. The chats on your devices stay."),
-    });
+        more: [drawDeletion(all)],
+    }));
     return [
         section(t("Recovery code"), [
             renew,
             action({ symbol: "trash", text: t("Turn recovery off"), isBad: true, act: end }),
         ], hint),
-        await drawBackup(home, reload), password,
+        client.trust.isCodeUnknown ? section(t("Another device has made a recovery code"),
+            [action({ symbol: "key", text: t("It is mine"), act: () => client.knowCode(code) })],
+            `${t("Whoever has the code can read your chats. If that was not you, replace it.")} `
+                + t("Until you decide, this device saves no backup."))
+            : await drawBackup(home, reload),
+        password,
     ];
 }
 
@@ -61,9 +71,11 @@ const save = (home, reload) =>
  * The code counts only after the person has kept it, so closing the window loses nothing.
  *
  * @param {Home} home
+ * @param {Backup[]} all
  * @param {() => void} reload
  */
-async function showNewCode(home, reload) {
+async function showNewCode(home, all, reload) {
+    const backups = new BackupChoice(all, all.filter(({ isRemoved }) => isRemoved));
     const code = await createCode();
     const shown = code.replace(/.{4}(?=.)/g, "$& ");
     const status = make("p", { class: "hint", role: "status" });
@@ -80,12 +92,14 @@ async function showNewCode(home, reload) {
                 button([icon("download", "s"), t("Save")], download)),
             status,
             home.client.trust.code && make("p", { class: "hint" },
-                t("Your old code stops working. Open Roost on your other devices, so that they save "
+                t("Your old code stops working. Confirm the new one on your other devices, so that they save "
                     + "their chats again.")),
+            ...backups.content,
             make("label", { class: "row" }, make("input", { type: "checkbox", id: "kept", required: true }),
                 make("span", {}, t("I have written it down or saved it"))),
         ],
         act: async (password) => {
+            await backups.takeOver(home);
             await adoptCode(home, code, password);
             await save(home, reload);
         },
@@ -107,31 +121,29 @@ function choosePassword({ api, client }) {
 }
 
 /** @param {Home} home Of a device that is logged in, and not linked. */
-export function askForCode(home, typed = "") {
+export async function askForCode(home, typed = "") {
+    const all = await backupsOf(home);
+    const backups = new BackupChoice(all, all.filter(({ needsOldCode }) => needsOldCode), all);
     const code = longCodeInput();
     code.value = typed;
-    const choices = { removesOthers: true, skipsDamage: false };
-    const option = (/** @type {keyof choices} */ name, /** @type {string} */ text, hint = "") =>
-        choice({ text, hint, isOn: choices[name], change: (isOn) => Object.assign(choices, { [name]: isOn }) });
-    const rest = option("skipsDamage", t("Bring back what is left"));
-    rest.hidden = true;
+    const choices = { removesOthers: true };
     const status = make("p", { class: "hint", role: "status" });
     openForm({
         title: t("Bring back your chats"), deed: t("Bring them back"),
         content: [
             field(t("Recovery code"), /** @type {any} */ (code)),
-            option("removesOthers", t("Log out my other devices"),
-                t("Otherwise a lost one goes on getting your messages.")),
-            rest, status,
+            choice({
+                text: t("Log out my other devices"), hint: t("Otherwise a lost one goes on getting your messages."),
+                isOn: true, change: (removesOthers) => Object.assign(choices, { removesOthers }),
+            }),
+            ...backups.content, status,
         ],
         save: async () => {
             status.textContent = t("Loading your chats…");
             try {
-                tellResult(await recover(home, code.value, choices));
-            } catch (error) {
-                if (/** @type {any} */ (error).code === "BACKUP_DAMAGED") rest.hidden = false;
+                tellResult(await backups.read((selection) => recover(home, code.value, { ...selection, ...choices })));
+            } finally {
                 status.textContent = "";
-                throw error;
             }
         },
     });

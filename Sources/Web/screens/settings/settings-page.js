@@ -32,7 +32,8 @@ export class SettingsPage extends Pane {
     draw() {
         const { notifier, client: { trust }, isAway } = this.home;
         const state = JSON.stringify(
-            [notifier.state, notifier.hasPush, trust.devices, trust.newDevices, trust.code, isAway]);
+            [notifier.state, notifier.hasPush, trust.devices, trust.newDevices, trust.code, trust.isCodeUnknown,
+                isAway]);
         if (state === this.#state) return;
         this.#state = state;
         void this.attempt(() => this.#show());

@@ -1,4 +1,5 @@
 import RoostClient
+import RoostCore
 import RoostTyping
 
 extension SlashCommand {
@@ -36,6 +37,9 @@ extension SlashCommand {
             },
             SlashCommand("/remove-device N", "remove a device; asks for your password") { chat, arguments in
                 let device: UInt64 = try arguments.number()
+                await chat.nameLostBackups(remedy: "first run: roost recovery take-over") {
+                    DeviceID(device).isRecoveryCode || $0.id == device && $0.needsEarlierCode
+                }
                 chat.askForPassword { password in
                     try await chat.client.removeDevice(device, password: password)
                     chat.note("device \(device) is removed: it cannot read new messages")
@@ -47,6 +51,7 @@ extension SlashCommand {
             },
             SlashCommand("/new-identity", "start again after losing all other devices") { chat, _ in
                 chat.note("This logs out all your other devices, and warns your contacts.")
+                await chat.nameLostBackups(remedy: "run instead: roost recovery use") { _ in true }
                 chat.askForPassword { password in
                     try await chat.client.startNewIdentity(password: password)
                     chat.note("you have a new identity: compare safety numbers with your contacts again")
@@ -96,6 +101,17 @@ extension ChatSession {
         note("Type yes to continue.")
         answer = { [self] in
             if ["yes", "y"].contains($0.lowercased()) { try await step() } else { note("cancelled") }
+        }
+    }
+
+    /// It does not throw, because a script's password on the next line would then become a message.
+    fileprivate func nameLostBackups(remedy: String, where isLost: (DeviceBackup) -> Bool) async {
+        do {
+            for backup in try await client.backups() where isLost(backup) {
+                note("\(backup.deletion) To keep its chats, \(remedy)")
+            }
+        } catch {
+            note("cannot check whether this deletes a backup: \(error)")
         }
     }
 

@@ -1,5 +1,6 @@
 import Foundation
 import RoostClient
+import RoostCore
 import RoostOperator
 
 extension String {
@@ -80,6 +81,8 @@ extension RoostClient.Notice {
         case .devicesDiffer(let user): "ask \(user) outside this chat. To send all the same: /trust \(user)"
         case .membersUnconfirmed(let group): "check them with /to \(group) and /members, then type /trust"
         case .membersDiffer(let group, _), .strangers(let group, _): "to see the members: /to \(group) and /members"
+        case .deviceAdded(let device) where DeviceID(device).isRecoveryCode:
+            "after /quit: roost recovery confirm if it is yours, or else roost recovery new"
         case .deviceAdded(let device), .deviceIdle(let device, _): "to remove it: /remove-device \(device)"
         case .linkForged: "tell the operators of the server. To try again: /code"
         case .hasNoKeys: "if the name is wrong, /delete takes your message back"

@@ -1,0 +1,165 @@
+import Foundation
+import GRDB
+import RoostCore
+import RoostEncryption
+import RoostFiles
+
+/// The history as the records of a backup.
+package struct BackupRecords {
+    package typealias Record = BackupFormat.Record
+    private typealias Message = RoostClient.Message
+
+    private static let marks: [String: Message.Status] = ["delivered": .delivered, "read": .read]
+    private let history: History
+
+    package init(_ history: History) {
+        self.history = history
+    }
+
+    // MARK: Saving
+
+    /// The next lasting messages and events, with the ids of their files.
+    package func page(after last: Int64) throws -> [(id: Int64, record: Record?, file: String?)] {
+        let sql: String = """
+            SELECT *, (SELECT json_group_object(author, reaction.text) FROM reaction
+                WHERE reaction.message = message.id AND reaction.text <> '') AS reactions
+            FROM message WHERE id > ?
+            AND (lifetime = 0 AND (status IS NULL OR status IN (1, 2, 3)) OR loss IS NOT NULL) ORDER BY id LIMIT 500
+            """
+        return try history.rows(sql, [last]).map { row in
+            let record: Record? = try record(of: row)
+            let file: FileID? = (row["fileID"] as Data?).flatMap { FileID(Array($0)) }
+            return (row["id"], record, record?.content == nil ? nil : file?.description)
+        }
+    }
+
+    private func record(of row: Row) throws -> Record? {
+        var record: Record = Record(chat: row["conversation"], author: row["author"], atMs: row["time"])
+        record.loss = try (row["loss"] as Data?).map { try JSONDecoder().decode(Message.Loss.self, from: $0) }
+        guard row["lifetime"] as Int64 == 0 else {
+            record.event = try History.json(BackupLine(event: "undelivered", lifetimeS: row["lifetime"]))
+            return record
+        }
+        let note: Message.Note? = (row["note"] as String?).map(Message.Note.init)
+        guard let text: Data = row["text"] else {
+            guard let json: Data = row["body"] else { return nil }
+            let body: Message.Body = try JSONDecoder().decode(Message.Body.self, from: json)
+            record.event = try BackupLine.json(of: body, note: note, author: row["author"])
+            if body == .unreadable { record.had = row["hash"] }
+            return record.event == nil ? nil : record
+        }
+        var content: Content =
+            (row["file"] as Data?).map { Content(Array($0)) } ?? .text(String(decoding: text, as: UTF8.self))
+        content.marks = Content.Marks(about: MessageID(column: row["replyToHash"]), isForwarded: row["isForwarded"])
+        record.id = row["hash"]
+        do {
+            record.content = Data(try content.json())
+        } catch {
+            return nil  // One message that no reader would accept must not stop all backups.
+        }
+        record.mark = BackupRecords.marks.first { $0.value.rawValue == row["status"] as Int? }?.key
+        if row["editedAt"] as Int64? != nil { record.edited = true }
+        if row["isUnread"] as Bool { record.unread = true }
+        if note == .notFromAdmin { record.folded = true }
+        let reactions: Data = row["reactions"]
+        if reactions.count > 2 { record.reactions = try JSONDecoder().decode([String: String].self, from: reactions) }
+        try addPlaces(of: row, to: &record)
+        return record
+    }
+
+    /// Receipts alone would give two ticks to a message that a reader could not open, so that has no place.
+    private func addPlaces(of row: Row, to record: inout Record) throws {
+        guard let status: Int = row["status"], status < Message.Status.read.rawValue,
+            try history.readersLacking(row["id"]).isEmpty
+        else { return }
+        record.origin = BackupFormat.Place(column: row["sentOn"], number: row["sentNumber"])
+        guard row["origin"] as String? == History.groupOrigin else { return }
+        let column: String? = try history.position(of: row["id"])?.key.column
+        record.received = BackupFormat.Place(column: column, number: row["originNumber"])
+    }
+
+    /// The payloads that this device has had and no longer shows. The backup of another device may still have them.
+    package func gone() throws -> [Record] {
+        let sql: String = """
+            SELECT hash, EXISTS (SELECT 1 FROM setting WHERE name = 'had ' || hex(hash)) FROM payload WHERE NOT EXISTS (
+                SELECT 1 FROM message WHERE message.hash = payload.hash AND body IS NOT ?) ORDER BY hash
+            """
+        return try history.rows(sql, [try History.json(Message.Body.deleted)]).map { row in
+            row[1] as Bool ? Record(had: row[0]) : Record(id: row[0])
+        }
+    }
+
+    /// Call it before a message is removed from this device only. It then stays in the backups of the others.
+    package func noteLocalDeletion(of id: Int64) throws {
+        let sql: String = "SELECT hash FROM message WHERE id = ? AND hash IS NOT NULL AND body IS NOT ?"
+        for row in try history.rows(sql, [id, try History.json(Message.Body.deleted)]) { try note(had: row[0]) }
+    }
+
+    private func note(had hash: Data) throws {
+        try history.run("INSERT OR IGNORE INTO setting VALUES ('had ' || hex(?), ?)", [hash, try History.json(true)])
+    }
+
+    // MARK: Restoring
+
+    /// Adds a record, unless this device has had it. It causes no event.
+    package func restore(_ record: Record) throws {
+        if let id = record.id ?? (record.chat == nil ? record.had : nil) {
+            guard try history.run("INSERT OR IGNORE INTO payload (hash) VALUES (?)", [id]) > 0 else { return }
+            if record.id == nil { try note(had: id) }
+        }
+        if let had = MessageID(column: record.had), try history.hasRead(had) { return }
+        let content: Content? = record.content.map { Content(Array($0)) }
+        let entries: [BackupLine.Entry]? =
+            content?.body.map { [BackupLine.Entry(body: $0, note: record.folded == true ? .notFromAdmin : nil)] }
+            ?? record.event.map(BackupLine.entries(of:))
+        for entry in entries ?? [] { try add(entry, content, of: record) }
+    }
+
+    private func add(_ entry: BackupLine.Entry, _ content: Content?, of record: Record) throws {
+        guard let chat = record.chat, Address(chat) != nil, let author = entry.author ?? record.author,
+            let time = record.atMs, (0..<1 << 53).contains(time)
+        else { return }
+        let place: StatementArguments = [chat, author, time, entry.note?.rawValue]
+        let twin: String = """
+            SELECT 1 FROM message WHERE conversation = ? AND author = ? AND time = ? AND note IS ?
+            AND (lifetime > 0 OR body = ? OR hash = ?)
+            """
+        if record.id == nil, try !history.rows(twin, place + [History.json(entry.body), record.had]).isEmpty { return }
+        let isOwn: Bool = author == history.user && entry.body != .unknown
+        let loss: Message.Loss? = isOwn ? record.loss : nil
+        let tick: Message.Status = BackupRecords.marks[record.mark ?? ""] ?? .sent
+        let status: Message.Status = loss.map { $0.reason == .expired ? .expired : .failed } ?? tick
+        let mark: StatementArguments = [
+            isOwn ? status.rawValue : nil, try loss.map { try History.json($0) },
+            status == .failed ? loss?.description : nil,
+        ]
+        let rest: StatementArguments = [record.id ?? record.had, record.edited == true ? time : nil, entry.lifetime]
+        try history.addConversation(chat)
+        try history.run("DELETE FROM message WHERE hash = ? AND text IS NULL", [record.id])
+        try history.run(
+            """
+            INSERT INTO message (conversation, author, time, note, status, loss, failure, hash, editedAt, lifetime)
+            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+            """, place + mark + rest)
+        let id: Message.ID = history.db.lastInsertedRowID
+        try history.fill(id, with: entry.body, content, isUnread: record.unread == true)
+        try history.run("UPDATE payload SET message = ? WHERE hash = ?", [id, record.id])
+        for (person, text) in record.reactions ?? [:] {
+            try history.run("INSERT INTO reaction VALUES (?, ?, ?, 0)", [id, person, text])
+        }
+        if isOwn, status < .read { try awaitReceipts(for: id, in: chat, record) }
+    }
+
+    private func awaitReceipts(for id: Message.ID, in chat: String, _ record: Record) throws {
+        try history.run(
+            "UPDATE message SET sentOn = ?1, sentNumber = ?2, origin = ?1, originNumber = ?2 WHERE id = ?3",
+            [record.origin?.key?.column, record.origin?.number, id])
+        if chat.hasPrefix("~"), let place = record.received, let key = place.key {
+            let stream: Int64 = try history.streamID(of: Arrival.Position(sender: chat, key: key, number: 0))
+            try history.run(
+                "UPDATE message SET stream = ?1, number = ?2, origin = ?3, originNumber = ?2 WHERE id = ?4",
+                [stream, place.number, History.groupOrigin, id])
+        }
+        try history.settle(id, isNew: true)
+    }
+}

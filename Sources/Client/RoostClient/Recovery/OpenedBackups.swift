@@ -1,0 +1,102 @@
+import Foundation
+import NIOHTTP1
+import RoostCore
+import RoostEncryption
+import RoostFiles
+
+/// The content of the backups that some codes open.
+struct OpenedBackups {
+    typealias Failure = RoostClient.Failure
+
+    struct Backup {
+        let device: String
+        let head: BackupFormat.Head
+        var records: [BackupFormat.Record] = []
+    }
+
+    /// The latest first.
+    private(set) var backups: [Backup] = []
+    /// Those of all backups, joined.
+    private(set) var records: [BackupFormat.Record] = []
+    private(set) var isDamaged: Bool = false
+    private let client: RoostClient
+
+    /// Each code must be in the chain, or be that of a backup.
+    init(of client: RoostClient, code: String, _ selection: BackupSelection) async throws(Failure) {
+        self.client = client
+        let (chain, listing) = (try await client.ownChain(), try await client.backupListing())
+        var codes: [String: RecoveryKeys] = [:]
+        for one in [code] + selection.earlierCodes {
+            let keys: RecoveryKeys = try chain.keys(ofTypedCode: one)
+            let id: String = String(keys.own.device)
+            guard keys.isListed(in: chain) || listing.backups.contains(where: { $0.code == id }) else {
+                throw .invalid(reason: "this code opens no backup of this account")
+            }
+            codes[id] = keys
+        }
+        for listed in listing.backups.suffix(8) {
+            let writer: DeviceID = DeviceID(listed.device) ?? 0
+            guard let keys = codes[listed.code], !selection.leftOut.contains(writer.rawValue) else { continue }
+            let head: BackupFormat.Head? = try await load(listed.head) {
+                try BackupHead.open($0, of: writer, in: chain, with: keys)
+            }
+            if let head { try await add(head, of: listed.device) } else { isDamaged = true }
+        }
+        guard selection.skipsDamage || !isDamaged else { throw .backupDamaged }
+        backups.sort { $0.head.savedAtMs > $1.head.savedAtMs }
+        records = BackupFormat.merge(backups.map(\.records))
+    }
+
+    var summary: RoostClient.Recovery {
+        RoostClient.Recovery(
+            savedAt: backups.first.map { Date(milliseconds: $0.head.savedAtMs) },
+            messages: records.count { $0.content != nil }, isDamaged: isDamaged)
+    }
+
+    /// Adds the records, and notes that this device's next backup replaces these.
+    func absorb(into history: History) throws {
+        var saved: BackupState = try history.value(BackupState.self, named: BackupState.name) ?? BackupState()
+        // The operator may still repair a damaged backup, so it stays.
+        (saved.absorbed, saved.digest) = (isDamaged ? [] : backups.map(\.device), nil)
+        for backup in backups { saved.apps.merge(backup.head.apps) { newer, _ in newer } }
+        try records.forEach(BackupRecords(history).restore)
+        try history.setValue(saved, named: BackupState.name)
+    }
+
+    private mutating func add(_ head: BackupFormat.Head, of device: String) async throws(Failure) {
+        var backup: Backup = Backup(device: device, head: head)
+        for part in head.parts {
+            let records: [BackupFormat.Record]? = try await load(part.id) {
+                try Primitives.open($0, key: SecretBytes(Array(part.key)), aad: [])
+            }
+            if let records { backup.records += records } else { isDamaged = true }
+        }
+        backups.append(backup)
+    }
+
+    /// `nil` if the file is gone or changed.
+    private func load<Value: Decodable>(_ name: String, open: ([UInt8]) throws -> [UInt8])
+        async throws(Failure) -> Value?
+    {
+        guard let id = FileID(name) else { return nil }
+        do {
+            let bytes: [UInt8] = try await client.request(.GET, "/v1/media/\(id)")
+            var hasher = FileHasher()
+            hasher.update(bytes)
+            return hasher.id() == id ? try JSONDecoder().decode(Value.self, from: Data(try open(bytes))) : nil
+        } catch let failure as Failure {
+            guard case .refused("MEDIA_GONE", _) = failure else { throw failure }
+            return nil
+        } catch {
+            return nil
+        }
+    }
+}
+
+extension DeviceChain {
+    func keys(ofTypedCode typed: String) throws(RoostClient.Failure) -> RecoveryKeys {
+        try RoostClient.Failure.converting {
+            try RoostClient.code(typed: typed).keys(of: user, identity: identity ?? [])
+        }
+    }
+}

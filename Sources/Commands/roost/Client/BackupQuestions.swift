@@ -1,0 +1,114 @@
+import Foundation
+import RoostClient
+
+/// Names the backups that a command would delete or skip. A person is then asked, and a script goes on.
+struct BackupQuestions {
+    let client: RoostClient
+    let isAsking: Bool
+
+    func confirm(_ question: String) throws {
+        guard isAsking, !["y", "yes"].contains(try answer("\(question) [y/N] ").lowercased()) else { return }
+        throw ChatFailure("cancelled")
+    }
+
+    func beforeTurningOff() async throws {
+        let all: [DeviceBackup] = try await client.backups()
+        for backup in all { Output.warning(backup.deletion) }
+        if !all.isEmpty { try confirm("Continue?") }
+    }
+
+    func beforeNewCode() async throws {
+        let all: [DeviceBackup] = try await client.backups()
+        for backup in all where backup.device?.isCurrent == false {
+            Output.warning("The new code opens the backup of \(backup.words) only after you confirm the code there.")
+        }
+        let lost: [DeviceBackup] = all.filter { $0.device == nil }
+        for backup in lost { Output.warning(backup.deletion) }
+        guard isAsking, !lost.isEmpty else { return }
+        if let code = oldCode() {
+            let leftOut: Set<UInt64> = try stolen(among: lost).union(all.compactMap { $0.device?.id })
+            Output.warning(try await takeOver(BackupSelection(leftOut: leftOut), code: code))
+        }
+        try confirm("Replace the code?")
+    }
+
+    /// Completes the selection of the command line.
+    func beforeRecovery(_ given: BackupSelection, removesOthers: Bool) async throws -> BackupSelection {
+        var selection: BackupSelection = given
+        let all: [DeviceBackup] = try await client.backups()
+        try all.require(given.leftOut)
+        if given.leftOut.isEmpty { selection.leftOut = try stolen(among: all) }
+        var closed: [DeviceBackup] = all.filter { $0.needsEarlierCode && !selection.leftOut.contains($0.id) }
+        for backup in closed { Output.warning("Only an earlier code opens the backup of \(backup.words).") }
+        closed.removeAll { $0.device != nil && !removesOthers }
+        for backup in closed { Output.warning(backup.deletion) }
+        guard isAsking, all.contains(where: \.needsEarlierCode) else { return selection }
+        while let code = oldCode(isFirst: selection.earlierCodes.isEmpty) { selection.earlierCodes.append(code) }
+        if !closed.isEmpty, selection.earlierCodes.isEmpty { try confirm("Your password is set. Continue?") }
+        return selection
+    }
+
+    /// Returns the result in words. The save keeps the files of these messages when their backups go.
+    func takeOver(_ selection: BackupSelection, code: String) async throws -> String {
+        let taken: RoostClient.Recovery
+        do {
+            taken = try await client.takeOver(selection, code: code)
+        } catch {
+            guard error == .backupDamaged else { throw error }
+            throw ChatFailure("\(error). To keep the rest: roost recovery take-over --skip-damage")
+        }
+        do {
+            try await client.backUp()
+        } catch {
+            guard error.needsNewCode || error == .codeUnconfirmed else { throw error }
+            Output.warning("the backup was not saved: \(error.withAdvice)")
+        }
+        return "Messages taken over: \(taken.messages)\(taken.isDamaged ? ", without the damaged parts" : "")."
+    }
+
+    private func stolen(among backups: [DeviceBackup]) throws -> Set<UInt64> {
+        guard isAsking, backups.count > 1 else { return [] }
+        Output.warning("The backups, in the order in which their devices were linked:")
+        for backup in backups { Output.warning("  \(backup.words)") }
+        Output.warning("That of a stolen device can delete or change the messages of the others.")
+        let typed: String = try answer("Numbers of the devices to leave out, or Enter for none: ")
+        let words: [Substring] = typed.split { $0 == " " || $0 == "," }
+        let ids: [UInt64] = words.compactMap { UInt64($0) }
+        guard ids.count == words.count else { throw ChatFailure("these are no numbers of devices") }
+        try backups.require(Set(ids))
+        return Set(ids)
+    }
+
+    private func oldCode(isFirst: Bool = true) -> String? {
+        let prompt: String =
+            isFirst ? "To keep these chats, type the old code. Otherwise Enter: " : "Another old code, or Enter: "
+        return getpass(prompt).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
+    }
+
+    private func answer(_ prompt: String) throws -> String {
+        FileHandle.standardError.write(Data(prompt.utf8))
+        guard let line = readLine() else { throw ChatFailure("cancelled") }
+        return line
+    }
+}
+
+extension DeviceBackup {
+    var words: String { "device \(id) (\(device.map { $0.isCurrent ? "this device" : $0.name } ?? "removed"))" }
+
+    var deletion: String { "This deletes the backup of \(words)." }
+}
+
+extension [DeviceBackup] {
+    /// A mistyped number must not let the backup of a stolen device in.
+    func require(_ ids: Set<UInt64>) throws {
+        guard let id = ids.subtracting(map(\.id)).min() else { return }
+        throw ChatFailure("device \(id) has no backup. These have one: \(map(\.words).joined(separator: ", "))")
+    }
+}
+
+extension Error {
+    /// The description, with the command that lets a waiting backup go on.
+    var withAdvice: String {
+        (self as? RoostClient.Failure) == .codeUnconfirmed ? "\(self). If it is: roost recovery confirm" : "\(self)"
+    }
+}

@@ -1,0 +1,55 @@
+import Foundation
+import RoostClient
+import RoostEncryption
+import Testing
+
+struct BackupRecordTests {
+    private struct Vectors: Decodable {
+        struct Merge: Decodable {
+            let rule: String
+            let backups: [[BackupFormat.Record]]
+            let merged: [BackupFormat.Record]
+        }
+
+        let records: [BackupFormat.Record]
+        let merges: [Merge]
+    }
+
+    private let vectors: Vectors
+
+    init() throws {
+        var url: URL = URL(fileURLWithPath: #filePath).resolvingSymlinksInPath()
+        for _ in 0..<3 { url.deleteLastPathComponent() }
+        vectors = try JSONDecoder().decode(
+            Vectors.self, from: Data(contentsOf: url.appending(path: "Vectors/backup.json")))
+    }
+
+    @Test func `each record is restored once, and saved as it came`() throws {
+        let history: TestHistory = try TestHistory()
+        try history.run { try (vectors.records + vectors.records).forEach(BackupRecords($0).restore) }
+        let saved: [BackupFormat.Record] = try history.run {
+            try BackupRecords($0).page(after: 0).compactMap(\.record) + BackupRecords($0).gone()
+        }
+        #expect(saved.count == vectors.records.count)
+        for (record, expected) in zip(saved, vectors.records) { #expect(record == expected) }
+        #expect(
+            try history.messages().prefix(7).map(\.status) == [nil, .read, .failed, .sent, .delivered, nil, .expired])
+        #expect(try history.texts().contains("bob has a new identity"))
+        #expect(try !history.texts().contains("made by a newer app"))
+    }
+
+    @Test func `backups are joined as the vectors say`() {
+        for merge in vectors.merges { #expect(BackupFormat.merge(merge.backups) == merge.merged, "\(merge.rule)") }
+    }
+
+    @Test(arguments: [true, false]) func `only a deletion for everyone reaches other backups`(isLocal: Bool) throws {
+        let (old, new) = (try TestHistory(), try TestHistory())
+        try old.receive(.text("kept"))
+        let full: [BackupFormat.Record] = try old.run { try BackupRecords($0).page(after: 0).compactMap(\.record) }
+        if isLocal { try old.run { try BackupRecords($0).noteLocalDeletion(of: 1) } }
+        try old.receive(.erasure, minute: 1)
+        let gone: [BackupFormat.Record] = try old.run { try BackupRecords($0).gone() }
+        try new.run { try BackupFormat.merge([gone, full]).forEach(BackupRecords($0).restore) }
+        #expect(try new.texts() == (isLocal ? ["kept"] : []))
+    }
+}

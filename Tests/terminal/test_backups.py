@@ -1,0 +1,108 @@
+"""No step opens or destroys a chat backup by surprise."""
+
+import os
+import pty
+
+import pytest
+
+from harness.operating import finish
+from operators.restored.service import Service
+from released.samples.stage import PASSWORD
+from released.samples.terminal import Terminal
+
+
+class Scene(Service):
+    def prepare(self):
+        """Ada's phone has saved a message that Bob has not got, and that her laptop lacks."""
+        self.start(1)
+        self.operate("init", "--expect", 1, "--slots", 8)
+        self.wait_until_ready()
+        login = "--password", PASSWORD, "--node", self.nodes[0].url
+        finish(*self.command("listen", "--count", 0, "--user", "bob", "--register", *login, device="bob"))
+        phone = Terminal(self, "ada-phone", "--register", *login)
+        phone.write("bob", "Early")
+        phone.has("bob", "Early", "✓")
+        phone.enter("/devices")
+        self.phone = phone.see(r"(\d+): .*this device")[1]
+        laptop = Terminal(self, "ada-laptop", *login)
+        phone.enter(laptop.see(r"(/add-device .*)\n")[1])
+        self.laptop = phone.see(r"device (\d+) is linked")[1]
+        laptop.see("this device is linked")
+        phone.leave()
+        laptop.leave()
+        self.code = self.script("phone", "new").stdout
+
+    def recovery(self, device, *words, **options):
+        login = "--user", "ada", "--node", self.nodes[0].url
+        return finish(*self.command("recovery", *words, *login, device=f"ada-{device}"), **options)
+
+    def script(self, device, *words, typed="", code=0):
+        return self.recovery(device, *words, "--password", PASSWORD, input=typed, code=code)
+
+
+@pytest.fixture
+def scene(own_network, roost, port):
+    with Scene(roost, roost, port) as scene:
+        scene.prepare()
+        yield scene
+
+
+def test_a_device_saves_for_the_code_of_another_only_after_a_confirmation(scene):
+    assert "roost recovery confirm" in scene.script("laptop", "save", code=1).stderr
+    assert "Not saved" in scene.script("laptop", "status").stdout
+    assert scene.laptop not in scene.script("phone", "list").stdout
+    scene.script("laptop", "confirm")
+    assert scene.laptop in scene.script("phone", "list").stdout
+    # This is the state that release 0.7 leaves.
+    scene.execute("ada-laptop", "DELETE FROM setting WHERE name = 'knownCode'")
+    scene.script("laptop", "save")
+    scene.script("phone", "new")
+    scene.script("laptop", "save", code=1)
+
+
+def test_a_backup_is_named_before_it_goes_and_can_be_taken_over(scene):
+    deletion = f"This deletes the backup of device {scene.phone}"
+    laptop = Terminal(scene, "ada-laptop")
+    assert deletion in laptop.enter("/new-identity", "")
+    assert "is removed" in laptop.enter(f"/remove-device {scene.phone}", PASSWORD)
+    laptop.leave()
+    keyboard, terminal = pty.openpty()
+    with open(keyboard, "wb"), open(terminal, "rb"):
+        os.write(keyboard, b"no\n")
+        asked = scene.recovery("laptop", "off", stdin=terminal, code=1).stderr
+        assert deletion in asked and "cancelled" in asked
+        scene.script("laptop", "take-over", typed=scene.code)
+        made = scene.recovery("laptop", "new", "--password", PASSWORD, stdin=terminal)
+    assert deletion in made.stderr
+    assert "Messages restored: 1." in scene.script("new", "use", typed=made.stdout).stdout
+
+
+def test_a_recovery_names_the_backup_that_needs_an_earlier_code(scene):
+    code = scene.script("laptop", "new").stdout
+    assert f"earlier code opens the backup of device {scene.phone}" in scene.script("new", "use", typed=code).stderr
+    assert "taken over: 1." in scene.script("new", "take-over", typed=scene.code).stdout
+
+
+def test_the_backup_of_a_stolen_device_can_be_left_out(scene):
+    [[message]] = scene.execute("ada-phone", "SELECT hash FROM message WHERE text = ?", b"Early")
+    scene.execute("ada-laptop", "INSERT INTO payload (hash) VALUES (?)", message)
+    scene.script("laptop", "confirm")
+    assert "has no backup" in scene.script("new", "use", "--without", 12345, typed=scene.code, code=1).stderr
+    assert "Messages restored: 1." in scene.script("new", "use", "--without", scene.laptop, typed=scene.code).stdout
+
+
+def test_a_recovered_message_gets_its_later_ticks(scene):
+    scene.script("new", "use", "--remove-others", typed=scene.code)
+    ada, bob = Terminal(scene, "ada-new"), Terminal(scene, "bob")
+    bob.has("ada", "Early")
+    ada.has("bob", "Early", "✓✓")
+
+
+def test_a_recovered_message_stays_undelivered(scene):
+    scene.operate("user", "delete", "bob", "--yes")
+    phone = Terminal(scene, "ada-phone")
+    phone.has("bob", "Early", "✗")
+    phone.leave()
+    scene.script("phone", "save")
+    scene.script("new", "use", "--remove-others", typed=scene.code)
+    Terminal(scene, "ada-new").has("bob", "Early", "✗")
