@@ -74,6 +74,7 @@ extension RoostClient {
     public func deleteLocally(_ id: Message.ID) throws(Failure) {
         try step { step in
             guard let message = try step.history.message(id) else { throw Failure.unknownMessage }
+            try BackupRecords(step.history).noteLocalDeletion(of: id)
             try step.history.removeLocally([id], from: message.conversation, withdraw: withdraw)
         }
     }
