@@ -6,6 +6,7 @@ import "./encryption/messages.test.js";
 import "./encryption/groups.test.js";
 import "./encryption/recovery.test.js";
 import "./files/files.test.js";
+import "./files/fuzz.test.js";
 import "./files/media.test.js";
 import "./history/calls.test.js";
 import "./history/entry.test.js";

@@ -1,8 +1,10 @@
 // Runs the tests of the browser client in Node: node Tests/web/run.js [PART OF A NAME]
 
+import { File } from "node:buffer";
 import { webcrypto } from "node:crypto";
 
-// Node 18 has WebCrypto, but not under the name that browsers use.
+// Node 18 has WebCrypto and File, but not under the names that browsers use.
+globalThis.File ??= File;
 globalThis.crypto ??= /** @type {Crypto} */ (/** @type {unknown} */ (webcrypto));
 
 await import("./catalogs.test.js");

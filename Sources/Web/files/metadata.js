@@ -82,7 +82,9 @@ function orientationOnly(exif) {
     const first = tiff.length >= 8 ? view.getUint32(4, isLittleEndian) + 2 : Infinity;
     const end = first > tiff.length ? 0 : first + 12 * view.getUint16(first - 2, isLittleEndian);
     for (let at = first; at + 12 <= Math.min(end, tiff.length); at += 12) {
-        const value = view.getUint16(at + 8, isLittleEndian);
+        // Type 4 is LONG, which some programs write.
+        const isLong = view.getUint16(at + 2, isLittleEndian) === 4;
+        const value = isLong ? view.getUint32(at + 8, isLittleEndian) : view.getUint16(at + 8, isLittleEndian);
         if (view.getUint16(at, isLittleEndian) !== orientationTag || value < 2 || value > 8) continue;
         // One directory with one entry: the tag, the type SHORT, the count and the value. No directory follows.
         const entry = join(uint32((orientationTag << 16) | 3), uint32(1), uint32(value << 16));
@@ -95,26 +97,29 @@ function orientationOnly(exif) {
 function cleanJpeg(bytes) {
     const view = viewOf(bytes);
     const parts = [bytes.subarray(0, 2)];
+    let hasScan = false;
     for (let at = 2; at < bytes.length;) {
         if (bytes[at] !== 0xff) return undefined;
         // Any number of these bytes may stand before a marker.
         while (bytes[at + 1] === 0xff) at++;
         const marker = bytes[at + 1];
-        if (marker === markers.end) return [...parts, bytes.subarray(at, at + 2)];
+        if (marker === markers.end) return hasScan ? [...parts, bytes.subarray(at, at + 2)] : undefined;
+        hasScan ||= marker === markers.scan;
         const end = at + 2 + view.getUint16(at + 2);
         const content = keptOfSegment(marker, part(bytes, at + 4, end));
         if (content) parts.push(Uint8Array.of(0xff, marker, ...uint32(content.length + 2).subarray(2)), content);
         at = marker === markers.scan ? endOfScan(bytes, end) : end;
         if (at > end) parts.push(bytes.subarray(end, at));
     }
-    return parts;
+    return hasScan ? parts : undefined;
 }
 
 /** @param {number} marker @param {Uint8Array} content */
 function keptOfSegment(marker, content) {
     switch (marker) {
         // The last two bytes give the size of a thumbnail.
-        case markers.jfif: return holds(content, "JFIF\0") && join(content.subarray(0, 12), Uint8Array.of(0, 0));
+        case markers.jfif:
+            return content.length >= 14 && holds(content, "JFIF\0") && join(content.subarray(0, 12), Uint8Array.of(0, 0));
         case markers.exif: {
             const exif = holds(content, exifHead) && orientationOnly(content);
             return exif && join(bytesOf(exifHead), exif);

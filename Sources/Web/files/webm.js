@@ -59,6 +59,7 @@ export function withIndex(bytes, durationMs) {
         if (id === ids.block) content[3] |= keyFrameFlag;
         if ([ids.time, ids.block, ids.blockGroup].includes(id)) runs.at(-1)?.parts.push(whole);
     }
+    if (!runs.every(({ ms }) => Number.isSafeInteger(ms))) return bytes;
     const duration = new Uint8Array(8);
     new DataView(duration.buffer).setFloat64(0, durationMs);
     const front = join(element(ids.info, element(ids.scale, nsPerMs), element(ids.duration, duration)), tracks.whole);
