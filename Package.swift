@@ -345,7 +345,7 @@ let package = Package(
             "Client/RoostConnectionTests",
             [
                 "RoostCore", "RoostFrames", "RoostFrameCodec", "RoostFiles", "RoostConnection", nioCore, nioPosix,
-                nioHTTP1, nioWebSocket,
+                nioHTTP1, nioWebSocket, "RoostFuzzing", "RoostTestSize",
             ]),
         tests("Client/RoostDeviceTests", ["RoostCore", "RoostFrames", "RoostEncryption", "RoostDevice"]),
         tests("Client/RoostEncryptionTests", ["RoostCore", "RoostFiles", "RoostEncryption", "RoostTestSize"]),
@@ -389,7 +389,7 @@ let package = Package(
                 "RoostCore", "RoostMailbox", "RoostPush", "RoostPushSender", nioCore, nioPosix, nioEmbedded, nioHTTP1,
                 nioHTTP2, crypto, "RoostRegisters",
             ]),
-        tests("Server/Shells/RoostACMETests", ["RoostCore", "RoostACME"]),
+        tests("Server/Shells/RoostACMETests", ["RoostCore", "RoostACME", "RoostFuzzing", "RoostTestSize"]),
         tests("Server/Shells/RoostS3Tests", ["RoostS3", nioCore, nioPosix, nioHTTP1]),
         tests("Server/Shells/RoostSettingsTests", ["RoostCore", "RoostSettings"]),
         tests(
@@ -409,14 +409,20 @@ let package = Package(
                 "RoostFuzzing", "RoostMessages", "RoostAPI", nioCore, nioPosix, nioEmbedded, logging, lifecycle,
                 hummingbird, crypto,
             ]),
-        tests("Commands/RoostBackupTests", ["RoostCore", "RoostBackup"]),
+        tests(
+            "Commands/RoostBackupTests",
+            ["RoostCore", "RoostBackup", "RoostConsensus", "RoostNode", "RoostFuzzing", "RoostTestSize"]),
         tests("Commands/RoostOperatorTests", ["RoostOperator"]),
         tests(
             "Testing/RoostDeviceSimulatorTests",
             ["RoostCore", "RoostEncryption", "RoostDevice", "RoostDeviceSimulator"]),
         tests(
             "Testing/RoostFuzzingTests",
-            ["RoostCore", "RoostFrameCodec", "RoostPeerCodec", "RoostFuzzing"], exclude: ["Corpus"]),
+            [
+                "RoostCore", "RoostFrameCodec", "RoostPeerCodec", "RoostFuzzing", "RoostTestSize", "RoostOperator",
+                "RoostAPI", "RoostAdmin", "RoostTyping", "RoostEncryption", "RoostClient", "RoostMedia",
+                "RoostRegisters",
+            ], exclude: ["Corpus"]),
         tests("Testing/RoostRestoreSimulatorTests", ["RoostCore", "RoostSimulator", "RoostRestoreSimulator"]),
         tests("Testing/RoostNemesisTests", ["RoostCore", "RoostNemesis"]),
         tests(

@@ -17,6 +17,8 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
     case register
     /// Log segments with corrected checksums.
     case segment
+    /// Accounts in an operator's backup, which get later changes and are restored.
+    case account
 
     /// Whether the inputs come from the network. Each is a ``FrameSequence`` then.
     public var isPort: Bool { self == .peer || self == .gossip || self == .client }
@@ -37,6 +39,7 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
             case .ring: try fixture.adopt(input)
             case .register: fixture.change(input)
             case .segment: try SegmentInput.scan(input)
+            case .account: try FuzzFixture.restore(input)
             }
         } catch {
             // A decoder has refused the input. A fault of a machine traps instead.
@@ -54,6 +57,7 @@ public enum FuzzTarget: String, CaseIterable, Sendable {
         case .ring: fixture.rings
         case .register: fixture.registers + RegisterKind.homeMarks.map { [RegisterKind.home.rawValue] + $0.encode() }
         case .segment: SegmentInput.seeds
+        case .account: fixture.accountSeeds
         }
     }
 }

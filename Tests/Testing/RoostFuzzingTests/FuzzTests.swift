@@ -3,6 +3,7 @@ import RoostCore
 import RoostFrameCodec
 import RoostFuzzing
 import RoostPeerCodec
+import RoostTestSize
 import Testing
 
 /// Runs the seed inputs, the inputs that fuzzing has found, and some thousand inputs with edge numbers. `./Tests/fuzz`
@@ -50,7 +51,7 @@ import Testing
         .peer: 57, .gossip: 60, .client: 79, .record: 64, .ring: 18, .register: 15, .segment: 27,
     ]
 
-    @Test(arguments: FuzzTarget.allCases)
+    @Test(arguments: FuzzTarget.allCases.filter { FuzzTests.decodablePercent[$0] != nil })
     func `the kept corpus passes, and still gets past the decoders`(target: FuzzTarget) throws {
         let inputs = try FuzzTests.packed(target)
         try #require(!inputs.isEmpty)
@@ -62,6 +63,13 @@ import Testing
             \(percent) % of the corpus decodes, not \(stored) %. If a format has changed, run ./Tests/fuzz \
             \(target.rawValue) --keep. Then write the new share into decodablePercent.
             """)
+    }
+
+    @Test func `a fuzzed account is refused, or restored in a form that nodes read`() {
+        let seeds = FuzzTarget.account.seeds(of: FuzzTests.fixture)
+        let numbers = TestSize.sample(0..<14_000)
+        let taken = numbers.count { FuzzTarget.account.run(Mutator.variant($0, of: seeds), on: FuzzTests.fixture) }
+        #expect(taken > numbers.count / 10)
     }
 
     /// The kept input for this fault depends on a moment of the simulation. This test does not.

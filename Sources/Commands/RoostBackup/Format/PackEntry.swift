@@ -16,7 +16,8 @@ struct PackEntry: Sendable {
 
     static let bytesMax = 1 << 30
     static let nameBytesMax = 1024
-    static let fileBytesMax = 1 << 44
+    /// The longest file that a node stores. It also limits the memory of ``pieces``.
+    static let fileBytesMax = 1 << 36
 
     let slot: Int
     let key: Key

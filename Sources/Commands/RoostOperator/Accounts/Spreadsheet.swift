@@ -41,11 +41,22 @@ public enum Spreadsheet {
     static func rows(of text: String, separator: Character) -> (rows: [[String]], areAll: Bool) {
         // The library reads its first row ahead, and accepts a quotation that never ends. A last row reveals that.
         let end = "\0"
+        // It also compares whole characters, and an accent joins the comma before it. Control-Z keeps them apart.
+        var parted: String = ""
+        for character in text {
+            let scalars: Character.UnicodeScalarView = character.unicodeScalars
+            if scalars.count > 1, scalars.contains(where: { $0 == "\"" || Character($0) == separator }) {
+                parted += scalars.map { String($0) }.joined(separator: "\u{1A}")
+            } else {
+                parted.append(character)
+            }
+        }
+        func rejoined(_ cell: String) -> String { String(decoding: cell.utf8.filter { $0 != 0x1A }, as: UTF8.self) }
         var rows: [[String]] = []
         do {
             let csv = try EnumeratedCSV(
-                string: "\n\(text)\n\(end)", delimiter: .character(separator), loadColumns: false, rowLimit: 0)
-            try csv.enumerateAsArray(startAt: 1, rowLimit: nil) { rows.append($0) }
+                string: "\n\(parted)\n\(end)", delimiter: .character(separator), loadColumns: false, rowLimit: 0)
+            try csv.enumerateAsArray(startAt: 1, rowLimit: nil) { rows.append($0.map(rejoined)) }
         } catch {
             return (rows, false)
         }

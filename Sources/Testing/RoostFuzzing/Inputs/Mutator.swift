@@ -35,6 +35,32 @@ public struct Mutator: Sendable {
         return sequence.encode()
     }
 
+    /// One of the seeds with one to three changes, for tests without libFuzzer. An equal number gives an equal variant.
+    public static func variant(_ number: Int, of seeds: [[UInt8]]) -> [UInt8] {
+        var random = SeededRandom(seed: UInt64(number))
+        var bytes: [UInt8] = seeds[random.below(seeds.count)]
+        for _ in 0..<max(1, random.below(4)) where !bytes.isEmpty {
+            let start: Int = random.below(bytes.count)
+            let part: Range<Int> = (start..<bytes.count).prefix(1 + random.below(24))
+            let other: [UInt8] = seeds[random.below(seeds.count)]
+            switch random.below(12) {
+            case 0: bytes.removeSubrange(start...)
+            case 1: bytes.removeSubrange(part)
+            case 2: bytes.insert(contentsOf: other.suffix(random.below(other.count + 1)).prefix(part.count), at: start)
+            case 3: bytes.insert(contentsOf: String(oddities[random.below(oddities.count)]).utf8, at: start)
+            case 4, 5: bytes[start] ^= 1 << random.below(8)
+            case 6: bytes[start] = UInt8(random.below(3))
+            case 7, 8: bytes = EdgeNumbers.variant(ofText: bytes, using: &random)
+            default: bytes = EdgeNumbers.variant(of: bytes, using: &random)
+            }
+        }
+        return bytes
+    }
+
+    /// Characters that separate, join their neighbours, or change their length with their case.
+    private static let oddities: [Unicode.Scalar] = Array(
+        "\0\t\r\n \"',;=@:%[(<\\\u{1B}\u{301}\u{600}\u{200D}\u{202E}\u{FEFF}İß٣＝".unicodeScalars)
+
     /// The options of a repeated frame. Nothing happens between the two.
     private static let kept: FrameSequence.Options = [.secondFormat, .addressed]
 

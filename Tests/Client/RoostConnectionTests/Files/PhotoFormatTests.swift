@@ -1,4 +1,6 @@
 import RoostConnection
+import RoostFuzzing
+import RoostTestSize
 import Testing
 
 /// Tests what leaves a photo and what stays. The pixels are made up: cleaning does not decode them.
@@ -79,6 +81,21 @@ import Testing
                 #expect((format.cleaned(damaged)?.count ?? 0) <= original.count)
             }
         }
+    }
+
+    @Test(arguments: [PhotoFormat.jpeg, .png, .webP])
+    func `a fuzzed photo hardly grows, and a second cleaning finds nothing`(format: PhotoFormat) throws {
+        let seeds = [Self.exif, Self.turned].map { Self.photo(format, $0, hasMetadata: true) }
+        for number in TestSize.sample(0..<14_000) {
+            let input = Mutator.variant(number, of: seeds)
+            guard let cleaned = PhotoFormat(head: input)?.cleaned(input) else { continue }
+            try #require(cleaned.count <= input.count + Self.turned.count, "variant \(number)")
+            try #require(format.cleaned(cleaned) == cleaned, "variant \(number)")
+        }
+    }
+
+    @Test func `the flags of an empty WebP header are not written into the next chunk`() {
+        #expect(PhotoFormat.webP.cleaned(Self.text("RIFF\u{14}\0\0\0WEBPVP8X\0\0\0\0VP8 \0\0\0\0")) == nil)
     }
 
     @Test func `other photos and videos are known, so that the sender can be warned`() {

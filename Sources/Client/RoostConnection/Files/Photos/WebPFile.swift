@@ -17,11 +17,12 @@ enum WebPFile {
             else { return nil }
             let type = String(decoding: bytes[position..<position + 4], as: UTF8.self)
             let content = Array(bytes[position + 8..<position + 8 + length])
+            if type == "VP8X", content.isEmpty { return nil }
             if keptTypes.contains(type) { chunks += chunk(type, content) }
             if type == "EXIF" { orientation = Exif.orientationOnly(content) }
             position += 8 + length + length % 2
         }
-        if chunks.has("VP8X", at: 0), chunks.count > 8 {
+        if chunks.has("VP8X", at: 0) {
             chunks[8] &= ~(exifFlag | xmpFlag)
             if let orientation {
                 chunks[8] |= exifFlag
