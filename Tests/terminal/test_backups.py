@@ -2,10 +2,14 @@
 
 import os
 import pty
+import re
+import subprocess
 
 import pytest
 
+from harness import build
 from harness.operating import finish
+from harness.waiting import PATIENCE, wait_for
 from operators.restored.service import Service
 from released.samples.stage import PASSWORD
 from released.samples.terminal import Terminal
@@ -39,6 +43,20 @@ class Scene(Service):
     def script(self, device, *words, typed="", code=0):
         return self.recovery(device, *words, "--password", PASSWORD, input=typed, code=code)
 
+    def person(self, device, verb, answers):
+        """Types each answer behind its question. In a new session, prompts use the standard streams."""
+        command = self.command("recovery", verb, "--user", "ada", "--node", self.nodes[0].url, device=f"ada-{device}")
+        (keyboard, terminal), screen = pty.openpty(), self.folder / "screen"
+        with open(keyboard, "wb"), open(terminal, "rb"), screen.open("wb") as output:
+            process = self.enter_context(
+                subprocess.Popen(command, stdin=terminal, stdout=output, stderr=output, start_new_session=True))
+            self.callback(process.kill)
+            for question, answer in answers.items():
+                wait_for(question, lambda asked=question: asked in screen.read_text())
+                os.write(keyboard, f"{answer.strip()}\n".encode())
+            assert process.wait(PATIENCE) == 0, screen.read_text()
+        return screen.read_text()
+
 
 @pytest.fixture
 def scene(own_network, roost, port):
@@ -69,10 +87,10 @@ def test_a_backup_is_named_before_it_goes_and_can_be_taken_over(scene):
     keyboard, terminal = pty.openpty()
     with open(keyboard, "wb"), open(terminal, "rb"):
         os.write(keyboard, b"no\n")
-        asked = scene.recovery("laptop", "off", stdin=terminal, code=1).stderr
+        asked = scene.recovery("laptop", "off", stdin=terminal, input=None, code=1).stderr
         assert deletion in asked and "cancelled" in asked
         scene.script("laptop", "take-over", typed=scene.code)
-        made = scene.recovery("laptop", "new", "--password", PASSWORD, stdin=terminal)
+        made = scene.recovery("laptop", "new", "--password", PASSWORD, stdin=terminal, input=None)
     assert deletion in made.stderr
     assert "Messages restored: 1." in scene.script("new", "use", typed=made.stdout).stdout
 
@@ -80,7 +98,31 @@ def test_a_backup_is_named_before_it_goes_and_can_be_taken_over(scene):
 def test_a_recovery_names_the_backup_that_needs_an_earlier_code(scene):
     code = scene.script("laptop", "new").stdout
     assert f"earlier code opens the backup of device {scene.phone}" in scene.script("new", "use", typed=code).stderr
+    wrong = scene.script("new", "take-over", typed=code)
+    assert "taken over: 0." in wrong.stdout and f"does not open the backup of device {scene.phone}" in wrong.stderr
     assert "taken over: 1." in scene.script("new", "take-over", typed=scene.code).stdout
+
+
+def test_a_person_is_asked_for_the_old_code(scene):
+    code = scene.script("laptop", "new").stdout
+    answers = {"Recovery code": code, "New password": PASSWORD, "leave out": "", "the old code": scene.code}
+    assert "Messages restored: 1." in scene.person("new", "use", {**answers, "Another old": ""})
+    laptop = Terminal(scene, "ada-laptop")
+    [new] = set(re.findall(r"\* (\d+): ", laptop.enter("/devices"))) - {scene.phone, scene.laptop}
+    laptop.enter(f"/remove-device {new}", PASSWORD)
+    laptop.leave()
+    answers = {"type the old code": code, "Replace the code?": "y", "Your password": PASSWORD}
+    assert "taken over: 1." in scene.person("laptop", "new", answers)
+
+
+def test_a_deletion_on_one_device_leaves_only_its_backup(scene):
+    [[message]] = scene.execute("ada-phone", "SELECT hash FROM message WHERE text = ?", b"Early")
+    [sample] = re.findall(r"^had \w+\t(.*)", (build.ROOT / "Tests/released/records/settings").read_text(), re.MULTILINE)
+    scene.execute("ada-laptop", "INSERT INTO payload (hash) VALUES (?)", message)
+    scene.execute("ada-laptop", "INSERT INTO setting VALUES ('had ' || hex(?), ?)", message, sample.encode())
+    scene.script("laptop", "confirm")
+    assert "Messages restored: 1." in scene.script("new", "use", typed=scene.code).stdout
+    assert "taken over: 1." in scene.script("laptop", "take-over", typed=scene.code).stdout
 
 
 def test_the_backup_of_a_stolen_device_can_be_left_out(scene):

@@ -25,7 +25,7 @@ import { bytesOfId } from "./saving.js";
  * Which backups are read.
  *
  * @typedef {object} Selection
- * @property {string[]} leftOut Devices. The backup of a stolen one could delete or change the messages of the others.
+ * @property {string[]} devices The backup of a stolen one could delete or change the messages of the others.
  * @property {string} oldCode As typed, or empty.
  * @property {boolean} skipsDamage
  */
@@ -56,9 +56,10 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
     const written = records.flatMap(({ chat = "~", author }) => (author === own.user && chat !== author ? chat : []));
     const witnesses = [...new Set(written.reverse())].filter((chat) => !chat.startsWith("~")).slice(0, witnessesMax);
     await client.share(client.database.change(async (changes, transaction) => {
-        // An earlier device may have left its history in this browser.
-        const kept = await result(transaction.objectStore("records").get("kept"));
-        await addRecords(changes, transaction, records, own.user, kept?.upTo);
+        // An earlier device or an earlier attempt may have left its history in this browser.
+        const upTo = (await result(transaction.objectStore("records").get("kept")))?.upTo ?? 0;
+        const since = await result(transaction.objectStore("entries").getAllKeys(IDBKeyRange.lowerBound(upTo, true)));
+        await addRecords(changes, transaction, records, own.user, Number(since[0]) % 1 ? Number(since.at(-1)) : upTo);
         await takeChats(changes, chats);
         for (const { chat, lifetimeS, changedAtMs } of contents.flatMap((content) => content.chats ?? [])) {
             setLifetime(await changes.store.chat(chat), lifetimeS, Number(changedAtMs));
@@ -92,7 +93,7 @@ export async function takeOver(home, selection) {
     const records = merge((await loadBackups(home, chain, [], selection)).backups.map((backup) => backup.records));
     await client.share(client.database.change(async (changes, transaction) => {
         const last = await result(transaction.objectStore("entries").openKeyCursor(null, "prev"));
-        await addRecords(changes, transaction, records, chain.user, Number(last?.key ?? 0));
+        await addRecords(changes, transaction, records.filter(({ chat }) => chat), chain.user, Number(last?.key ?? 0));
     }));
 }
 
@@ -116,12 +117,13 @@ async function endOtherLogins({ api }, own) {
  * @param {IDBTransaction} transaction
  * @param {Saved[]} records
  * @param {string} user
- * @param {number} [upTo] The key behind which later messages come.
+ * @param {number} upTo The key behind which later messages come.
  */
 async function addRecords(changes, transaction, records, user, upTo) {
     const [store, payloads] = [transaction.objectStore("entries"), transaction.objectStore("payloads")];
     const here = new Set((await result(store.getAll())).map(({ chat, atMs }) => `${chat} ${atMs}`));
-    const gone = new Set(await result(payloads.getAllKeys()));
+    const [keys, values] = await Promise.all([result(payloads.getAllKeys()), result(payloads.getAll())]);
+    const gone = new Set(keys.filter((_, i) => values[i] !== "here"));
     const isNew = (/** @type {Saved} */ { id, chat, atMs }) =>
         !(id ? gone.has(goneKey(id)) : here.has(`${chat} ${atMs}`));
     const entries = entriesOf(records.filter(isNew), user);
@@ -142,13 +144,14 @@ async function addRecords(changes, transaction, records, user, upTo) {
  * @param {import("./code.js").RecoveryKeys[]} codes
  * @param {Selection} selection
  */
-async function loadBackups({ api }, chain, codes, { leftOut, oldCode, skipsDamage }) {
+async function loadBackups({ api }, chain, codes, { devices, oldCode, skipsDamage }) {
     /** @type {{ device: string, code: string, head: string }[]} */
     const listed = (await api.get("me/backup")).backups.slice(-8)
-        .filter((/** @type {any} */ { device }) => !leftOut.includes(device));
+        .filter((/** @type {any} */ { device }) => devices.includes(device));
     const old = oldCode ? [await keysOf(await readCode(oldCode), chain.user, chain.heads[1])] : [];
-    if (old.some(({ own }) => !listed.some(({ code }) => code === `${own.device}`))) {
-        throw new Refusal("", t("the old code opens none of these backups"));
+    const keysFor = (/** @type {string} */ code) => [...codes, ...old].find(({ own }) => code === `${own.device}`);
+    if (oldCode && !listed.every(({ code }) => keysFor(code))) {
+        throw new Refusal("", t("the old code does not open all chosen backups"));
     }
     let isDamaged = false;
     /** @template T @param {string} id @param {(bytes: Uint8Array) => Promise<T>} open */
@@ -164,7 +167,7 @@ async function loadBackups({ api }, chain, codes, { leftOut, oldCode, skipsDamag
     };
     const backups = [];
     for (const { device, code, head: id } of listed) {
-        const keys = [...codes, ...old].find(({ own }) => code === `${own.device}`);
+        const keys = keysFor(code);
         if (!keys) continue;
         const head = await load(id, (bytes) => openHead(bytes, BigInt(device), chain, keys));
         if (!head) continue;

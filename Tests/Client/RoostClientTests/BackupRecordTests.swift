@@ -42,14 +42,13 @@ struct BackupRecordTests {
         for merge in vectors.merges { #expect(BackupFormat.merge(merge.backups) == merge.merged, "\(merge.rule)") }
     }
 
-    @Test(arguments: [true, false]) func `only a deletion for everyone reaches other backups`(isLocal: Bool) throws {
+    @Test func `an erasure for both reaches other backups`() throws {
         let (old, new) = (try TestHistory(), try TestHistory())
         try old.receive(.text("kept"))
         let full: [BackupFormat.Record] = try old.run { try BackupRecords($0).page(after: 0).compactMap(\.record) }
-        if isLocal { try old.run { try BackupRecords($0).noteLocalDeletion(of: 1) } }
         try old.receive(.erasure, minute: 1)
         let gone: [BackupFormat.Record] = try old.run { try BackupRecords($0).gone() }
         try new.run { try BackupFormat.merge([gone, full]).forEach(BackupRecords($0).restore) }
-        #expect(try new.texts() == (isLocal ? ["kept"] : []))
+        #expect(try new.texts().isEmpty)
     }
 }

@@ -379,7 +379,7 @@ def test_a_backup_moves_between_browser_and_terminal(world):
     assert act(new, "return home.chats.get(value).isPinned", otto.name)
     new.open_chat(otto.name)
     new.until("document.querySelector('.msg img')?.naturalWidth === 800")
-    new.see(".log", "The backup is older than your last message")
+    until("the saved line and a new one", lambda: new.see(".log").inner_text().count("The backup is older") == 2)
 
 
 def test_a_backup_is_bounded_and_survives_a_restore_of_the_server(world):

@@ -101,10 +101,21 @@ package struct BackupRecords {
 
     // MARK: Restoring
 
-    /// Adds a record, unless this device has had it. It causes no event.
+    /// Adds the records but not the deletions, and returns the number of new messages.
+    func takeOver(_ records: [Record]) throws -> Int {
+        let sql: String = "SELECT count(text) FROM message"
+        let before: Int64 = try history.numbers(sql).first ?? 0
+        for record in records where record.chat != nil { try restore(record) }
+        let after: Int64 = try history.numbers(sql).first ?? 0
+        return Int(after - before)
+    }
+
+    /// Adds a record, unless it is here or was deleted for everyone. It causes no event.
     package func restore(_ record: Record) throws {
         if let id = record.id ?? (record.chat == nil ? record.had : nil) {
-            guard try history.run("INSERT OR IGNORE INTO payload (hash) VALUES (?)", [id]) > 0 else { return }
+            let lacked: Int = try history.run("DELETE FROM setting WHERE name = 'had ' || hex(?)", [record.id])
+            let added: Int = try history.run("INSERT OR IGNORE INTO payload (hash) VALUES (?)", [id])
+            guard lacked + added > 0 else { return }
             if record.id == nil { try note(had: id) }
         }
         if let had = MessageID(column: record.had), try history.hasRead(had) { return }

@@ -75,10 +75,12 @@ extension RoostClient {
     public struct Recovery: Equatable, Sendable {
         /// The time of the latest backup; `nil` if the server has none. Show it: the server could withhold a later one.
         public let savedAt: Date?
-        /// The number of messages in the backups.
+        /// The number of messages in the backups. After a take-over: of those that were added.
         public let messages: Int
         /// Whether damaged parts were left out.
         public let isDamaged: Bool
+        /// The devices whose backups were selected, but need another code.
+        public let unopened: [Device.ID]
     }
 }
 

@@ -28,6 +28,8 @@ public struct DeviceBackup: Identifiable, Equatable, Sendable {
 public struct BackupSelection: Sendable {
     /// Devices whose backups are not read. That of a stolen one could delete or change the messages of the others.
     public var leftOut: Set<RoostClient.Device.ID>
+    /// The devices whose backups the person was shown. If it is set, one that appears afterwards is not read.
+    public var shown: Set<RoostClient.Device.ID>?
     /// Replaced codes, for the backups that need them.
     public var earlierCodes: [String]
     /// Whether the rest of a damaged backup is read. Otherwise ``RoostClient/Failure/backupDamaged`` is thrown.
@@ -39,4 +41,6 @@ public struct BackupSelection: Sendable {
         self.earlierCodes = earlierCodes
         self.skipsDamage = skipsDamage
     }
+
+    func includes(_ id: RoostClient.Device.ID) -> Bool { !leftOut.contains(id) && shown?.contains(id) != false }
 }

@@ -19,6 +19,7 @@ struct OpenedBackups {
     /// Those of all backups, joined.
     private(set) var records: [BackupFormat.Record] = []
     private(set) var isDamaged: Bool = false
+    private var unopened: [UInt64] = []
     private let client: RoostClient
 
     /// Each code must be in the chain, or be that of a backup.
@@ -36,7 +37,11 @@ struct OpenedBackups {
         }
         for listed in listing.backups.suffix(8) {
             let writer: DeviceID = DeviceID(listed.device) ?? 0
-            guard let keys = codes[listed.code], !selection.leftOut.contains(writer.rawValue) else { continue }
+            guard selection.includes(writer.rawValue) else { continue }
+            guard let keys = codes[listed.code] else {
+                unopened.append(writer.rawValue)
+                continue
+            }
             let head: BackupFormat.Head? = try await load(listed.head) {
                 try BackupHead.open($0, of: writer, in: chain, with: keys)
             }
@@ -47,10 +52,10 @@ struct OpenedBackups {
         records = BackupFormat.merge(backups.map(\.records))
     }
 
-    var summary: RoostClient.Recovery {
+    func summary(messages: Int) -> RoostClient.Recovery {
         RoostClient.Recovery(
             savedAt: backups.first.map { Date(milliseconds: $0.head.savedAtMs) },
-            messages: records.count { $0.content != nil }, isDamaged: isDamaged)
+            messages: messages, isDamaged: isDamaged, unopened: unopened)
     }
 
     /// Adds the records, and notes that this device's next backup replaces these.

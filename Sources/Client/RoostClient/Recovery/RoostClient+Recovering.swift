@@ -14,11 +14,12 @@ extension RoostClient {
         guard state == .ready else { throw .notLinked }
         try await refreshKeys(of: try ownDevice().user)
         let opened: OpenedBackups = try await OpenedBackups(of: self, code: code, selection)
+        var added: Int = 0
         try step { step in
-            try opened.records.forEach(BackupRecords(step.history).restore)
+            added = try BackupRecords(step.history).takeOver(opened.records)
             for conversation in try step.history.conversations() { step.history.emit(.conversation(conversation)) }
         }
-        return opened.summary
+        return opened.summary(messages: added)
     }
 
     /// On a device that is logged in: links it with the recovery code, and brings back the history of all backups.
@@ -59,7 +60,7 @@ extension RoostClient {
                 try step.history.write(.latestRequest(beforeMs: UInt64(clamping: try step.history.nodeTime)), to: name)
             }
         }
-        return opened.summary
+        return opened.summary(messages: opened.records.count { $0.content != nil })
     }
 
     /// The code has removed the linked devices. Logins that were never linked end without the password.

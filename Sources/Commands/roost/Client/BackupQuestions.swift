@@ -20,14 +20,16 @@ struct BackupQuestions {
     func beforeNewCode() async throws {
         let all: [DeviceBackup] = try await client.backups()
         for backup in all where backup.device?.isCurrent == false {
-            Output.warning("The new code opens the backup of \(backup.words) only after you confirm the code there.")
+            Output.warning("Keep the old code until you have confirmed the new one on \(backup.words).")
         }
         let lost: [DeviceBackup] = all.filter { $0.device == nil }
         for backup in lost { Output.warning(backup.deletion) }
         guard isAsking, !lost.isEmpty else { return }
+        Output.warning("Do not keep the chats of a stolen device: they may be forged.")
         if let code = oldCode() {
-            let leftOut: Set<UInt64> = try stolen(among: lost).union(all.compactMap { $0.device?.id })
-            Output.warning(try await takeOver(BackupSelection(leftOut: leftOut), code: code))
+            var selection: BackupSelection = BackupSelection(leftOut: try stolen(among: lost))
+            selection.shown = Set(lost.map(\.id))
+            Output.warning(try await takeOver(selection, code: code))
         }
         try confirm("Replace the code?")
     }
@@ -36,6 +38,7 @@ struct BackupQuestions {
     func beforeRecovery(_ given: BackupSelection, removesOthers: Bool) async throws -> BackupSelection {
         var selection: BackupSelection = given
         let all: [DeviceBackup] = try await client.backups()
+        selection.shown = Set(all.map(\.id))
         try all.require(given.leftOut)
         if given.leftOut.isEmpty { selection.leftOut = try stolen(among: all) }
         var closed: [DeviceBackup] = all.filter { $0.needsEarlierCode && !selection.leftOut.contains($0.id) }
@@ -44,7 +47,7 @@ struct BackupQuestions {
         for backup in closed { Output.warning(backup.deletion) }
         guard isAsking, all.contains(where: \.needsEarlierCode) else { return selection }
         while let code = oldCode(isFirst: selection.earlierCodes.isEmpty) { selection.earlierCodes.append(code) }
-        if !closed.isEmpty, selection.earlierCodes.isEmpty { try confirm("Your password is set. Continue?") }
+        if !closed.isEmpty { try confirm("Your password is set. What your codes do not open is lost. Continue?") }
         return selection
     }
 
@@ -63,10 +66,14 @@ struct BackupQuestions {
             guard error.needsNewCode || error == .codeUnconfirmed else { throw error }
             Output.warning("the backup was not saved: \(error.withAdvice)")
         }
+        let own: UInt64? = await client.deviceID
+        for id in taken.unopened where id != own {
+            Output.warning("This code does not open the backup of device \(id).")
+        }
         return "Messages taken over: \(taken.messages)\(taken.isDamaged ? ", without the damaged parts" : "")."
     }
 
-    private func stolen(among backups: [DeviceBackup]) throws -> Set<UInt64> {
+    func stolen(among backups: [DeviceBackup]) throws -> Set<UInt64> {
         guard isAsking, backups.count > 1 else { return [] }
         Output.warning("The backups, in the order in which their devices were linked:")
         for backup in backups { Output.warning("  \(backup.words)") }

@@ -91,10 +91,14 @@ struct RecoveryCommand: AsyncParsableCommand {
         @OptionGroup var reading: Reading
 
         func run() async throws {
-            let (code, selection) = (try reading.code(), reading.selection)
+            let (code, given) = (try reading.code(), reading.selection)
             try await options.run { client in
-                try await client.backups().require(selection.leftOut)
-                print(try await options.questions(for: client).takeOver(selection, code: code))
+                let (all, questions) = (try await client.backups(), options.questions(for: client))
+                try all.require(given.leftOut)
+                var selection: BackupSelection = given
+                selection.shown = Set(all.map(\.id))
+                if given.leftOut.isEmpty { selection.leftOut = try questions.stolen(among: all) }
+                print(try await questions.takeOver(selection, code: code))
             }
         }
     }

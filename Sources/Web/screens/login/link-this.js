@@ -74,12 +74,12 @@ export class LinkThis extends Pane {
     }
 
     async #beginAgain() {
-        const { backupsOf, drawDeletion } = await import("../settings/backup-choice.js");
+        const { backupsIfKnown, drawDeletion } = await import("../settings/backup-choice.js");
         void askPassword(this.home.api, {
             title: t("Begin with a new identity?"), deed: t("Begin again"),
             text: t("You keep your name, contacts and groups. Your other devices are logged out, and their messages "
                 + "do not come here. Your contacts see that your safety number has changed."),
-            more: [drawDeletion(await backupsOf(this.home)), this.home.client.trust.code
+            more: [drawDeletion(await backupsIfKnown(this.home)), this.home.client.trust.code
                 && make("p", { class: "hint no" }, t("Use your recovery code instead, if you have it."))],
             act: (password) => this.home.client.newIdentity(password),
         });

@@ -1,3 +1,4 @@
+import { toast } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { choice, field } from "../../elements/parts.js";
 import { Reader } from "../../encryption/bytes.js";
@@ -41,6 +42,16 @@ const titles = (backups) => list(backups.map(({ title }) => title));
 export const drawDeletion = (lost) => lost.length > 0
     && make("p", { class: "hint no" }, t("This deletes the backups of: {devices}.", { devices: titles(lost) }));
 
+/** @param {Backup[]} others Of devices that may be lost although they are still listed. */
+export const drawWaiting = (others) => others.length > 0 && make("p", { class: "hint no" },
+    t("Keep the old code until these devices have saved again: {devices}.", { devices: titles(others) }));
+
+/** For steps that end a thief's access: a failed request must not stop them. @param {Home} home */
+export const backupsIfKnown = (home) => backupsOf(home).catch(() => {
+    toast(t("Roost cannot check whether this deletes a backup."));
+    return [];
+});
+
 /** Lets the person leave backups out, and asks for the old code of those that would be lost. */
 export class BackupChoice {
     #oldCode = Object.assign(longCodeInput(), { id: "old-code" });
@@ -51,14 +62,14 @@ export class BackupChoice {
             this.#skipsDamage = isOn;
         },
     });
-    #leftOut;
+    #chosen;
 
-    /** @param {Backup[]} all @param {Backup[]} lost Without the old code. @param {Backup[]} offered To be read. */
-    constructor(all, lost, offered = lost) {
-        this.#leftOut = new Set(all.flatMap((backup) => (offered.includes(backup) ? [] : backup.device)));
+    /** @param {Backup[]} lost Without the old code. @param {Backup[]} offered To be read. */
+    constructor(lost, offered = lost) {
+        this.#chosen = new Set(offered.map(({ device }) => device));
         this.#rest.hidden = true;
         const switches = offered.map(({ device, title }) => choice({
-            text: title, isOn: true, change: (isOn) => this.#leftOut[isOn ? "delete" : "add"](device),
+            text: title, isOn: true, change: (isOn) => this.#chosen[isOn ? "add" : "delete"](device),
         }));
         const without = choice({
             text: t("Go on without these chats"), isOn: false,
@@ -71,7 +82,9 @@ export class BackupChoice {
             ...(lost.length > 0 ? [
                 make("p", { class: "hint no" },
                     t("Without your old code you lose the backups of: {devices}.", { devices: titles(lost) })),
-                field(t("Old recovery code"), /** @type {any} */ (this.#oldCode)), without,
+                field(t("Old recovery code"), /** @type {any} */ (this.#oldCode),
+                    t("Do not keep the chats of a stolen device: they may be forged.")),
+                without,
             ] : []),
             offered.length > 0 && this.#rest,
         ];
@@ -80,7 +93,7 @@ export class BackupChoice {
     /** @template T @param {(selection: import("../../recovery/restoring.js").Selection) => Promise<T>} read */
     read(read) {
         const oldCode = this.#oldCode.value.trim();
-        return read({ leftOut: [...this.#leftOut], oldCode, skipsDamage: this.#skipsDamage }).catch((error) => {
+        return read({ devices: [...this.#chosen], oldCode, skipsDamage: this.#skipsDamage }).catch((error) => {
             if (error.code === "BACKUP_DAMAGED") this.#rest.hidden = false;
             throw error;
         });

@@ -52,9 +52,9 @@ function drawDevice(home, { device, name = "", addedAtMs, current }, reload) {
 
 /** @param {Home} home @param {string} device @param {string} name @param {() => void} reload */
 async function askToRemove(home, device, name, reload) {
-    const { BackupChoice, backupsOf } = await import("./backup-choice.js");
-    const all = await backupsOf(home);
-    const backups = new BackupChoice(all, all.filter((one) => one.device === device && one.needsOldCode));
+    const { BackupChoice, backupsIfKnown } = await import("./backup-choice.js");
+    const all = await backupsIfKnown(home);
+    const backups = new BackupChoice(all.filter((one) => one.device === device && one.needsOldCode));
     await askPassword(home.api, {
         title: t("Remove {name}?", { name }), deed: t("Remove"), more: backups.content,
         text: t("It is logged out for good, and cannot read what is written from now on."),

@@ -10,7 +10,7 @@ import { backupState } from "../../recovery/saving.js";
 import { clock, explain, fullDate, size } from "../../wording/words.js";
 import { askPassword, longCodeInput, passwordField, signOnOf } from "../login/proof.js";
 import { saveAs } from "../media/file-loading.js";
-import { BackupChoice, backupsOf, drawDeletion } from "./backup-choice.js";
+import { BackupChoice, backupsOf, drawDeletion, drawWaiting } from "./backup-choice.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {import("./backup-choice.js").Backup} Backup */
@@ -75,7 +75,7 @@ const save = (home, reload) =>
  * @param {() => void} reload
  */
 async function showNewCode(home, all, reload) {
-    const backups = new BackupChoice(all, all.filter(({ isRemoved }) => isRemoved));
+    const backups = new BackupChoice(all.filter(({ isRemoved }) => isRemoved));
     const code = await createCode();
     const shown = code.replace(/.{4}(?=.)/g, "$& ");
     const status = make("p", { class: "hint", role: "status" });
@@ -94,6 +94,7 @@ async function showNewCode(home, all, reload) {
             home.client.trust.code && make("p", { class: "hint" },
                 t("Your old code stops working. Confirm the new one on your other devices, so that they save "
                     + "their chats again.")),
+            drawWaiting(all.filter(({ device, isRemoved }) => !isRemoved && device !== home.account.device)),
             ...backups.content,
             make("label", { class: "row" }, make("input", { type: "checkbox", id: "kept", required: true }),
                 make("span", {}, t("I have written it down or saved it"))),
@@ -123,7 +124,7 @@ function choosePassword({ api, client }) {
 /** @param {Home} home Of a device that is logged in, and not linked. */
 export async function askForCode(home, typed = "") {
     const all = await backupsOf(home);
-    const backups = new BackupChoice(all, all.filter(({ needsOldCode }) => needsOldCode), all);
+    const backups = new BackupChoice(all.filter(({ needsOldCode }) => needsOldCode), all);
     const code = longCodeInput();
     code.value = typed;
     const choices = { removesOthers: true };

@@ -49,7 +49,10 @@ export class Settings extends Pane {
     async #leave() {
         const answer = await ask(this.home.client.trust.devices.length > 1 ? {
             title: t("Log out of this browser?"),
-            text: t("Your messages are deleted here. They stay on your other devices."),
+            text: this.home.client.trust.isCodeUnknown
+                ? t("This browser has not saved for the present recovery code. Messages that only it has are lost, "
+                    + "also from its backup.")
+                : t("Your messages are deleted here. They stay on your other devices."),
             keep: t("Stay"), choices: [{ value: "leave", text: t("Log out"), isBad: true }],
         } : {
             title: t("Log out of your only device?"), keep: t("Stay"),

@@ -78,6 +78,9 @@ extension SlashCommand {
                 if isLast {
                     chat.note("This is your last device: you will need a new identity. /quit keeps your keys.")
                 }
+                await chat.nameLostBackups(remedy: "first confirm or replace the code: see roost recovery") {
+                    $0.device?.isCurrent == true && $0.needsEarlierCode
+                }
                 try await chat.confirm("This deletes the keys and all messages on this device.") {
                     // The end of the connection is no failure now.
                     chat.isQuitting = true
