@@ -8,6 +8,7 @@ import { requestOnce } from "../history/transaction.js";
  * @property {string} user
  * @property {string} device
  * @property {string} token Empty after the server has logged the device out.
+ * @property {string} [lastToken] The refused one, while the device may get a new one and keep its keys.
  * @property {string} [recoveryCode] With which the person has just logged in. It is never stored.
  * @property {boolean} [isBack] An earlier device of the account has left its history here.
  */
@@ -21,8 +22,9 @@ const use = (act, ...how) => requestOnce({ name: "roost", stores: ["account"] },
 export const loadAccount = () => use((store) => store.get(key), "readonly");
 
 /** @param {Account} account */
-export async function keepAccount({ user, device, token, isBack }) {
-    await use((store) => store.put({ user, device, token, isBack }, key), "readwrite", { durability: "strict" });
+export async function keepAccount({ user, device, token, lastToken, isBack }) {
+    const kept = { user, device, token, isBack, ...(lastToken && { lastToken }) };
+    await use((store) => store.put(kept, key), "readwrite", { durability: "strict" });
 }
 
 /**
@@ -31,7 +33,7 @@ export async function keepAccount({ user, device, token, isBack }) {
  * @param {Account} account
  */
 export async function retireAccount(account) {
-    await keepAccount({ ...account, token: "" });
+    await keepAccount({ ...account, token: "", lastToken: "" });
     const database = await Database.open(account);
     await database.retire();
     database.close();

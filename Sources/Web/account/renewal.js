@@ -10,7 +10,7 @@ import { loadAccount, retireAccount } from "./account.js";
 /** @typedef {import("./account.js").Account} Account */
 
 /**
- * Deletes the keys if the device is gone. Without an answer they stay.
+ * Deletes the keys if the device is gone. They stay without an answer, and with that of an older node.
  *
  * @param {Account} account
  * @returns {Promise<boolean>} Whether they stay.
@@ -18,7 +18,7 @@ import { loadAccount, retireAccount } from "./account.js";
 export async function keepIfRenewable(account) {
     const { lastToken } = account;
     const stays = await new Api(lastToken).get("sso")
-        .then(({ renewable }) => !!renewable, ({ code }) => code !== "NOT_FOUND");
+        .then(({ renewable }) => renewable !== false, ({ code }) => code !== "NOT_FOUND");
     if (!stays && (await loadAccount())?.lastToken === lastToken) await retireAccount(account);
     return stays;
 }

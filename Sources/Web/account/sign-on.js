@@ -6,7 +6,10 @@ import { t } from "../languages/text.js";
 // that began it has the secret that finishes it.
 
 /** @typedef {{ secret: string, state: string | null, fresh: boolean, invitation?: string }} Attempt */
-/** @typedef {{ ticket: string, user?: string, name?: string }} Login Without an account, `name` proposes one. */
+/**
+ * @typedef {{ ticket: string, user?: string, name?: string, fixedName?: boolean, disconnected?: boolean }} Login
+ *     Without an account, `name` proposes one.
+ */
 
 /** Names the attempt in `sessionStorage`, and the channel between a tab and the provider's window. */
 const key = "roost sign-on";

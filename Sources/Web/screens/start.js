@@ -27,6 +27,7 @@ const notices = {
             + "them."),
         hint: t("Was it not you? Log in, change your password, and look at your devices."),
     },
+    ended: { title: t("This browser was logged out"), text: t("Your chats and new messages wait for your login.") },
     keyless: {
         title: t("Your browser has lost its keys"),
         text: t("It could not read them again, so Roost has logged it out. Your chats are still here, hidden until you "
@@ -96,16 +97,19 @@ function tell(notice, known, other) {
     showNotice({ ...notices[notice], button: { text: t("Log in again"), click } }, other);
 }
 
+const mayDeleteChats = () => ask({
+    title: t("Delete the chats?"), text: t("They are gone from this browser for good."), keep: t("Keep them"),
+    choices: [{ value: "delete", text: t("Delete"), isBad: true }],
+});
+
 /** @param {Account} account @param {Known} known */
-async function tellRemoved({ user, device }, known) {
+async function tellRemoved(account, known) {
+    const { user, device, lastToken } = account;
+    const mayRenew = lastToken && await (await import("../account/renewal.js")).keepIfRenewable(account);
     const { hasLostKeys } = await import("./home/home.js");
-    const notice = hasLostKeys(device) ? "keyless" : "removed";
+    const notice = mayRenew ? "ended" : hasLostKeys(device) ? "keyless" : "removed";
     tell(notice, { name: user, ...known }, button(t("Delete the chats"), async () => {
-        const answer = await ask({
-            title: t("Delete the chats?"), text: t("They are gone from this browser for good."), keep: t("Keep them"),
-            choices: [{ value: "delete", text: t("Delete"), isBad: true }],
-        });
-        if (!answer) return;
+        if (!await mayDeleteChats()) return;
         await forget(user);
         showGate("login", enter, known);
     }, "text-btn"));
@@ -125,8 +129,11 @@ function tellDeleted(isComplete) {
 /** @param {Account} account */
 async function enter(account) {
     const before = await loadAccount();
+    const isRenewed = before?.device === account.device;
     account.isBack = before?.user === account.user;
-    if (before) await (account.isBack ? retireAccount(before) : forget(before.user));
+    // The provider may have chosen another account without a question.
+    if (before?.lastToken && !account.isBack && !await mayDeleteChats()) return location.reload();
+    if (before && !isRenewed) await (account.isBack ? retireAccount(before) : forget(before.user));
     await keepAccount(account);
     // Without this, some browsers delete everything after a few weeks.
     void navigator.storage?.persist?.();
@@ -164,15 +171,17 @@ async function open(account, known) {
         home.close();
         if (code === codes.disabled) return tell("disabled", known);
         const { isLeaving, isDeleting } = home;
+        const refused = { ...account, token: "", lastToken: code === codes.unauthenticated ? account.token : "" };
         // A tab that has slept may hear of this after the next login.
         if ((await loadAccount())?.token === account.token) {
             leave();
-            await (isLeaving || isDeleting ? forget(account.user) : retireAccount(account));
+            if (isLeaving || isDeleting) await forget(account.user);
+            else await (refused.lastToken ? keepAccount : retireAccount)(refused);
         }
         location.hash = "";
         if (isDeleting) tellDeleted(await home.deletion);
         else if (isLeaving) showGate("login", enter, known);
-        else tellRemoved(account, known);
+        else tellRemoved(refused, known);
     });
     const home = await opening;
     if (ended.signal.aborted) return;

@@ -11,7 +11,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from harness import nodes, regions
+from harness import http_client, nodes, regions
 from harness.certificates import Authority
 from harness.nodes import copies
 from harness.operating import admin_request
@@ -218,6 +218,16 @@ class Talking(Globe):
         self.move("olga", "europe")
         self.assertTrue(olga.request("GET", "/v1/me/sso")["connected"])
         self.assertEqual(sign_on(self.europe)["user"], "olga")
+        self.assertIn("subject 4711", self.operate(self.asia, "user", "show", "olga"))
+        # Each region ends a login: the person's record is in one, and the account in the other.
+        for node in self.europe, self.asia:
+            olga = Device(self.europe, "olga", password=sign_on(self.europe)["ticket"])
+            form = f"logout_token={self.provider.logout_token(sub='4711')}"
+            http_client.request("POST", f"{node.url}/v1/sso/logout", form.encode()).ok()
+            self.assertEqual(olga.request("GET", "/v1/me"), "UNAUTHENTICATED")
+        admin(self.europe, "users/olga/take-back", {})
+        ticket = sign_on(self.asia)["ticket"]
+        self.assertEqual(post(self.asia, "sso/users", ticket=ticket, name="olga2"), "ALREADY_CONNECTED")
 
     def test_operators_find_a_moved_user_and_give_the_name_out_again(self) -> None:
         name = self.priya.name

@@ -17,6 +17,7 @@ jwt, rsa, ec = packages.modules(
     "crypto", "jwt", "cryptography.hazmat.primitives.asymmetric.rsa", "cryptography.hazmat.primitives.asymmetric.ec")
 
 CLIENT, SECRET = "roost", "s3cret: +&=%"
+LOGOUT_EVENT = "http://schemas.openid.net/event/backchannel-logout"
 
 
 def base64url(data):
@@ -35,7 +36,9 @@ class Provider(http.server.ThreadingHTTPServer):
         self.issuer = f"https://localhost:{port}/realm/"
         self.metadata = {
             "issuer": self.issuer, "authorization_endpoint": f"{self.issuer}login?tenant=1",
-            "token_endpoint": f"{self.issuer}token", "jwks_uri": f"{self.issuer}keys"}
+            "token_endpoint": f"{self.issuer}token", "jwks_uri": f"{self.issuer}keys",
+            "userinfo_endpoint": f"{self.issuer}user"}
+        self.user_infos = {}
         self.grants, self.numbers, self.is_down = {}, itertools.count(), False
         self.rotate("RS256")
         self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
@@ -60,7 +63,7 @@ class Provider(http.server.ThreadingHTTPServer):
         own = jwt.get_algorithm_by_name(self.algorithm).to_jwk(self.key.public_key(), as_dict=True)
         return {"keys": [{"kty": "of the future"}, {**own, "use": "enc", "alg": "RSA-OAEP-256"}, own]}
 
-    def authorize(self, url, subject, signer=None, **changes):
+    def authorize(self, url, subject, signer=None, user_info=None, **changes):
         """Returns the code for a person who has logged in at `url`. A change to None removes a claim."""
         asked = dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(url).query))
         assert (asked["tenant"], asked["response_type"], asked["code_challenge_method"]) == ("1", "code", "S256")
@@ -71,7 +74,16 @@ class Provider(http.server.ThreadingHTTPServer):
         claims = {name: value for name, value in claims.items() if value is not None}
         code = f"code/+ {next(self.numbers)}"
         self.grants[code] = asked, jwt.encode(claims, *(signer or (self.key, self.algorithm)))
+        self.user_infos[f"Bearer s3cret-{asked['state']}"] = {"sub": subject, **(user_info or {})}
         return code
+
+    def logout_token(self, signer=None, **changes):
+        now = int(time.time())
+        claims = {
+            "iss": self.issuer, "aud": CLIENT, "iat": now, "exp": now + 3600, "jti": str(next(self.numbers)),
+            "events": {LOGOUT_EVENT: {}}, **changes}
+        claims = {name: value for name, value in claims.items() if value is not None}
+        return jwt.encode(claims, *(signer or (self.key, self.algorithm)), headers={"typ": "logout+jwt"})
 
     def redeem(self, form, authorization):
         if "token_endpoint_auth_methods_supported" in self.metadata:
@@ -85,7 +97,7 @@ class Provider(http.server.ThreadingHTTPServer):
         challenge = base64url(hashlib.sha256(form["code_verifier"].encode()).digest())
         if (asked.get("code_challenge"), asked.get("redirect_uri")) != (challenge, form["redirect_uri"]):
             return 400, {"error": "invalid_grant"}
-        return 200, {"id_token": token, "access_token": "unused", "token_type": "Bearer"}
+        return 200, {"id_token": token, "access_token": f"s3cret-{asked['state']}", "token_type": "Bearer"}
 
     def handle_error(self, *_):
         """A node that distrusts the certificate just closes the connection."""
@@ -94,6 +106,7 @@ class Provider(http.server.ThreadingHTTPServer):
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         pages = {"/realm/.well-known/openid-configuration": self.server.metadata, "/realm/keys": self.server.keys()}
+        pages["/realm/user"] = self.server.user_infos.get(self.headers["Authorization"])
         self.answer(200, pages[self.path])
 
     def do_POST(self):

@@ -3,17 +3,23 @@ other finishes it. Tests/web/app has the browser's side.
 """
 
 import concurrent.futures
+import contextlib
+import csv
+import datetime
+import json
 import re
 import subprocess
 import time
 
 import pytest
 
-from harness import build, certificates, nodes
+from harness import build, certificates, nodes, plaintext
 from harness.http_client import request
+from harness.people import PlainClient
 from harness.waiting import wait_for
+from released.samples.clock import Clock
 
-from .provider import CLIENT, SECRET, Provider, base64url, new_key
+from .provider import CLIENT, LOGOUT_EVENT, SECRET, Provider, base64url, new_key
 
 pytestmark = pytest.mark.needs("openssl")
 PASSWORD = "correct horse"
@@ -49,10 +55,54 @@ class Site:
     def log_in(self, name, password):
         return self.call("sessions", {"name": name, "password": password})
 
-    def join(self, name, invitation=None):
-        ticket = self.sign_on(name, invitation=invitation)["ticket"]
+    def join(self, name, invitation=None, **changes):
+        ticket = self.sign_on(name, invitation=invitation, **changes)["ticket"]
         assert self.call("sso/users", {"ticket": ticket, "name": name, "invitation": invitation})["user"] == name
         return self.log_in(name, ticket)["token"]
+
+    def connect(self, subject, token, **changes):
+        ticket = self.sign_on(subject, token, fresh=True, **changes)["ticket"]
+        return self.call("me/sso", {"ticket": ticket, "password": PASSWORD}, token, "PUT")
+
+    def add_password(self, subject, token):
+        ticket = self.sign_on(subject, fresh=True)["ticket"]
+        return self.call("me/password", {"password": ticket, "newPassword": PASSWORD}, token, "PUT")
+
+    def use_link(self, *command):
+        code = re.search(r"#reset=(\S+)", self.roost("user", *command))[1]
+        return self.call("password-reset", {"code": code, "password": PASSWORD, "session": True})["token"]
+
+    def show(self, name):
+        return json.loads(self.roost("user", "show", name, "--json"))
+
+    def work(self, *tokens):
+        """Whether each token is valid."""
+        statuses = [request("GET", f"{self.nodes[-1].url}/v1/me", token=token).status for token in tokens]
+        return [{200: True, 401: False}[status] for status in statuses]
+
+    def log_out(self, token=None, **claims):
+        form = f"other=1&logout_token={token or self.provider.logout_token(**claims)}"
+        answer = request("POST", f"{self.nodes[0].url}/v1/sso/logout", form.encode())
+        assert answer.headers["Cache-Control"] == "no-store"
+        return answer.status
+
+    def restart(self, *options, clock=()):
+        for node in self.nodes:
+            node.kill()
+        for node in self.nodes:
+            usual, node.command = node.command, [*clock, *node.command, *options]
+            node.start()
+            node.command = usual
+        for node in self.nodes:
+            node.wait_until_ready()
+
+    @contextlib.contextmanager
+    def running_with(self, *options):
+        self.restart(*options)
+        try:
+            yield
+        finally:
+            self.restart()
 
     def logs(self):
         return "".join((node.folder / "log").read_text() for node in self.nodes)
@@ -71,7 +121,7 @@ def provider(port, authority):
 
 @pytest.fixture(scope="module")
 def site(roost, port, authority, provider):
-    """The first test needs nodes that have not met the provider yet. The last one turns passwords off."""
+    """The first test needs nodes that have not met the provider yet. The last two leave them changed."""
     secret = authority.folder / "secret"
     secret.write_text(f"{SECRET}\r\n", "utf-8-sig")
     secret.chmod(0o600)
@@ -220,6 +270,150 @@ def test_strangers_need_an_invitation(site, ada):
     site.roost("sign-up", "open")
 
 
+def test_an_account_shows_whose_it_is_until_its_deletion(site, provider):
+    ticket = site.sign_on("=Id-77", email="Eve.Miller@example.org\x1b\n")["ticket"]
+    site.sign_on("passer-by", email="passer@example.org")
+    site.call("sso/users", {"ticket": ticket, "name": "nick"})
+    whose = {"issuer": provider.issuer, "subject": "=Id-77", "email": "Eve.Miller@example.org", "isConnected": True}
+    assert site.show("nick")["signOns"] == [whose] and "signOns" not in site.show("olga")
+    assert f"Eve.Miller@example.org  subject =Id-77  {provider.issuer}" in site.roost("user", "show", "nick")
+    for text in "eve.miller@", "ID-77":
+        [found] = json.loads(site.roost("user", "list", "--search", text, "--json"))["users"]
+        assert (found["user"], found["signOns"]) == ("nick", [whose])
+    [row] = csv.DictReader(site.roost("user", "export", "--search", "nick").splitlines())
+    assert (row["sign-on subject"], row["sign-on email"]) == ("'=Id-77", whose["email"])
+    stored = plaintext.stored(site.nodes[0].folder / "data")
+    assert plaintext.found(["Eve.Miller@", "passer@example"], stored) == ["Eve.Miller@"]
+
+    site.roost("user", "delete", "nick", "--yes")
+    site.roost("user", "release", "nick", "--yes")
+    nodes.register(site.nodes[0], "nick")
+    assert "signOns" not in site.show("nick")
+    assert site.call("sso/users", {"ticket": ticket, "name": "eve.again"})["user"] == "eve.again"
+
+
+def test_no_new_password_frees_a_person(site):
+    token, other = site.join("eve"), nodes.register(site.nodes[0], "spare")
+    for command in None, ["reset-password", "eve"], ["take-back", "eve", "--yes"]:
+        if command:
+            token = site.use_link(*command)
+        else:
+            assert site.add_password("eve", token) == {}
+        ticket = site.sign_on("eve")["ticket"]
+        for name in "helpdesk", "eve":
+            refused(site.call("sso/users", {"ticket": ticket, "name": name}), "ALREADY_CONNECTED", "account eve")
+        refused(site.connect("eve", other), "ALREADY_CONNECTED")
+        refused(site.log_in("eve", ticket), "SIGN_ON_FAILED")
+        assert [one["isConnected"] for one in site.show("eve")["signOns"]] == [False]
+        assert site.connect("eve", token) == {} and site.sign_on("eve")["user"] == "eve"
+
+
+@pytest.mark.parametrize("is_only", [False, True])
+def test_a_thief_s_sign_on_has_no_say_after_a_take_back(site, is_only):
+    name, thief = f"vera{is_only:d}", f"thief{is_only:d}"
+    with site.running_with("--oidc-only") if is_only else contextlib.nullcontext():
+        stolen = site.join(name)
+        assert site.add_password(name, stolen) == site.connect(thief, stolen) == {}
+        ticket = site.sign_on(thief, fresh=True)["ticket"]
+        added = site.log_in(name, ticket)["token"]
+        assert [one["subject"] for one in site.show(name)["signOns"]] == [name, thief]
+        token = site.use_link("take-back", name, "--yes")
+        assert site.call("sso", token=stolen)["renewable"] is False
+        for proof in ticket, site.sign_on(thief)["ticket"]:
+            refused(site.log_in(name, proof), "SIGN_ON_FAILED")
+        assert site.log_out(sub=thief) == 200 and site.work(stolen, added, token) == [False, False, True]
+        assert site.connect(name, token) == {} and "token" in site.log_in(name, site.sign_on(name)["ticket"])
+        assert [one["subject"] for one in site.show(name)["signOns"]] == [name]
+
+
+def test_the_logout_of_a_session_ends_its_connection_and_keeps_its_messages(site):
+    lea, sender = PlainClient("lea", site.nodes[1]), PlainClient("sender", site.nodes[0])
+    with lea.socket, sender.socket:
+        assert site.connect("lea", lea.token, sid="desk") == {}
+        desk, phone = (site.sign_on("lea", sid=sid)["ticket"] for sid in ("desk", "phone"))
+        other = site.log_in("lea", phone)["token"]
+        assert site.log_out(sub="lea", sid="desk") == 200 and site.work(lea.token, other) == [False, True]
+        lea.read_until((4001).to_bytes(2))
+        sender.write({"send": {"to": "lea", "stream": "1", "n": "1", "body": "WAIT"}})
+        sender.read_until(b'"sent"')
+    refused(site.log_in("lea", desk), "SIGN_ON_FAILED")
+    assert site.call("sso", token=lea.token)["renewable"]
+    [device] = [one["device"] for one in site.show("lea")["devices"] if one.get("hasEndedLogin")]
+    ticket = site.sign_on("lea", sid="next")["ticket"]
+    lea.token = site.call("sessions", {"name": "lea", "password": ticket, "device": device})["token"]
+    lea.connect()
+    with lea.socket:
+        lea.read_until(b"WAIT")
+    assert site.log_out(sid="phone") == 200 and site.work(lea.token, other) == [True, False]
+    assert site.log_out(sid="unknown") == site.log_out(sub="unknown") == 200
+
+
+def test_the_logout_of_a_person_ends_all_logins_and_the_password_once(site, provider):
+    browser = site.join("leaver")
+    assert site.add_password("leaver", browser) == site.connect("friend", browser) == {}
+    assert site.call("me/password", {"password": PASSWORD, "newPassword": PASSWORD}, browser, "PUT") == {}
+    terminal, logout = site.log_in("leaver", PASSWORD)["token"], provider.logout_token(sub="leaver")
+    site.roost("user", "disable", "leaver")
+    assert site.log_out(logout) == 200
+    site.roost("user", "enable", "leaver")
+    assert site.work(browser, terminal) == [False, False]
+    assert site.sign_on("friend")["disconnected"]
+    refused(site.log_in("leaver", PASSWORD), "PASSWORDS_OFF")
+    site.sign_on("leaver")
+    terminal = site.log_in("leaver", PASSWORD)["token"]
+    assert site.log_out(logout) == 200 and site.work(terminal) == [True]
+
+
+def test_wrong_logout_tokens_end_nothing(site, provider, ada):
+    now = int(time.time())
+    for change in [
+        {"exp": now - 120}, {"exp": None}, {"iat": None}, {"iat": now + 3000}, {"jti": None}, {"iss": "other"},
+        {"aud": "other"}, {"aud": []}, {"sub": None}, {"nonce": "any"}, {"events": None}, {"events": {"other": {}}},
+        {"events": {LOGOUT_EVENT: 1}}, {"events": [LOGOUT_EVENT]}, {"signer": (None, "none")},
+        {"signer": (new_key(provider.algorithm), provider.algorithm)}, {"signer": (SECRET * 3, "HS256")},
+    ]:
+        assert site.log_out(**{"sub": "ada", **change}) == 400, change
+    _, rest = provider.logout_token(sub="ada").split(".", 1)
+    headers = [json.dumps({"alg": alg}) for alg in ("none", "RS512", "PS384", "ES512", "EdDSA", 1)]
+    headers += ["{}", "[]", '{"crit":[],"x5c":[],"kid":1e999}', '{"a":' + "[" * 500 + "]" * 500 + "}"]
+    id_token = provider.grants[site.visit("ada")["code"]][1]
+    for token in id_token, "..", "%", "%ff.a.a", *(f"{base64url(header.encode())}.{rest}" for header in headers):
+        assert site.log_out(token) == 400, token
+    assert site.work(ada) == [True]
+
+
+def test_user_info_gives_the_name_only_of_the_same_subject(site):
+    assert site.sign_on("lean", user_info={"preferred_username": "Lena"})["name"] == "lena"
+    assert site.sign_on("lean", user_info={"preferred_username": "Lena", "sub": "other"})["name"] == ""
+    assert site.sign_on("lean", preferred_username="", email="lm@example.org")["name"] == "lm"
+
+
+def test_a_missing_auth_time_is_logged_once(site, ada):
+    for _ in range(2):
+        assert site.sign_on("ada", fresh=True, auth_time=None)["user"] == "ada"
+    assert wait_for("the warning", lambda: site.logs().count("no auth_time")) == 1
+
+
+def test_settings_fix_the_name_and_demand_the_password(site, person):
+    with site.running_with("--oidc-fixed-names", "--oidc-confirm-by-password"):
+        for claims, text in ({"preferred_username": "Finn"}, "it is finn"), ({"email": "ceo@x.example"}, "no user"):
+            login = site.sign_on("finn", **claims)
+            refused(site.call("sso/users", {"ticket": login["ticket"], "name": "ceo"}), "BAD_REQUEST", text)
+            assert login["fixedName"]
+        token = site.join("finn", preferred_username="Finn")
+        refused(site.add_password("finn", token), "BAD_REQUEST", "needs your password")
+        assert site.call("me/sso", token=token)["confirmsByPassword"]
+        assert site.connect("finn", site.use_link("reset-password", "finn")) == {}
+        terminal = person("fay", site.nodes[0])
+        terminal.prints("* connected to")
+        [linked] = site.show("fay")["devices"]
+        token = site.use_link("reset-password", "fay")
+        wait_for("the keys", lambda: site.call("users/fay/keys", token=token).get("entries"))
+        assert site.connect("fay", token) == {}
+        login = {"name": "fay", "password": site.sign_on("fay")["ticket"], "replace": linked["device"]}
+        refused(site.call("sessions", login), "BAD_REQUEST", "needs your password")
+
+
 def test_in_place_of_passwords_and_across_a_restart(site, provider, ada, monkeypatch):
     attempt = site.visit("ada")
     provider.metadata["token_endpoint_auth_methods_supported"] = ["client_secret_post"]
@@ -231,3 +425,23 @@ def test_in_place_of_passwords_and_across_a_restart(site, provider, ada, monkeyp
     refused(site.log_in("olga", PASSWORD), "PASSWORDS_OFF")
     refused(site.call("users", {"name": "paul", "password": PASSWORD}), "PASSWORDS_OFF")
     site.join("paul")
+
+
+@pytest.mark.needs("libfaketime")
+def test_a_login_ends_at_its_greatest_age(site, authority):
+    site.restart()
+    old, gone, plain = site.join("stays"), site.join("gone"), nodes.register(site.nodes[0], "plain")
+    assert site.add_password("gone", gone) == site.add_password("stays", old) == site.connect("stays", old) == {}
+    terminals = [site.log_in(name, PASSWORD)["token"] for name in ("stays", "gone")]
+    later = datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=2)
+    clock = [*Clock(later, authority.folder).command(), f"SSL_CERT_FILE={authority.certificate}"]
+    site.restart("--clock-jump-wait-seconds", "0", clock=clock)
+    young = site.log_in("stays", site.sign_on("stays", exp=later.timestamp() + 3600)["ticket"])["token"]
+    assert site.work(old, gone) == [True, True]
+    site.restart("--clock-jump-wait-seconds", "0", "--oidc-login-seconds", "1h", clock=clock)
+    wait_for("the end of the logins", lambda: site.work(old, gone) == [False, False], pause=0.5)
+    assert site.work(young, plain, *terminals) == [True, True, True, False]
+    refused(site.log_in("gone", PASSWORD), "PASSWORDS_OFF")
+    assert "token" in site.log_in("stays", PASSWORD)
+    site.restart("--clock-jump-wait-seconds", "0", "--oidc-login-seconds", "1", "--oidc-only", clock=clock)
+    wait_for("the end of a login without a sign-on", lambda: site.work(plain) == [False], pause=0.5)

@@ -45,6 +45,9 @@ class RecordsCopy(RecordsStage):
 
     def log_in_by_ticket_and_links(self) -> None:
         self.api("", "POST", "/v1/sessions", {"name": "sven", "password": self.codes["ticket"]})
+        self.admin("users/sven/take-back", {})
+        second = {"name": "sven2", "ticket": self.codes["ticket"]}
+        expect(self.refusal("/v1/sso/users", second), "ALREADY_CONNECTED", "a second account")
         expect(self.admin("import", {"users": [{"name": "ines"}]}), {"users": [{"result": "waiting"}]}, "import")
         for name in "ada", "ines":
             body = {"code": self.codes[f"reset of {name}"], "password": "another horse"}

@@ -3,6 +3,7 @@ report a message, and meet the new holder of a name. axe checks each screen at t
 in a second layout. ROOST_SHOTS=FOLDER saves a picture of each.
 """
 
+import json
 import os
 import re
 import socket
@@ -192,6 +193,59 @@ def test_a_login_at_the_provider_gives_an_account_and_no_keys(world):
     second.push("Add it")
     second.see("button", "Change password")
     second.see(".hint", "You can log in with Acme")
+    second.push("Change password")
+    second.page.fill("#field-0", "for the terminal")
+    second.page.fill("#field-1", "the next one")
+    second.push("Change it")
+    second.see("dialog", "Connect Acme")
+    third = visit(world, "ada")
+    sign_on(third, "Ada@example.org")
+    third.enter_password("the next one")
+    third.see("h1", "Is it you, ada?")
+
+
+def test_a_browser_keeps_its_keys_and_messages_when_its_login_ends(world, monkeypatch):
+    ines = visit(world, "ines", link_of(world, "invite"))
+    sign_on(ines, "ines@example.org")
+    ines.push("Create account")
+    ines.until(IS_LINKED)
+    kai = visit(world, "kai", link_of(world, "invite")).sign_up()
+    ines.open_chat("kai")
+    kai.open_chat("ines")
+    ines.tell(kai, "Before")
+    kai.push("Accept")
+    with monkeypatch.context() as patch:
+        patch.setenv("ROOST_OIDC_LOGIN_SECONDS", "1")
+        world.nodes[0].kill()
+        world.revive()
+        look(ines, "login-ended", "p", "wait for your login")
+    world.nodes[0].kill()
+    world.revive()
+    kai.say("Meanwhile")
+    sample = json.loads((build.ROOT / "Tests/released/records/sign-on/browser-account").read_text())
+    stored = ines.page.evaluate("""() => new Promise((resolve) => {
+        indexedDB.open("roost").onsuccess = ({ target: { result } }) => {
+            result.transaction("account").objectStore("account").get("current").onsuccess =
+                ({ target }) => resolve(target.result);
+            result.close();
+        };
+    })""")
+    same({key: bool(stored[key]) for key in sample}, {key: bool(value) for key, value in sample.items()})
+    ines.page.reload()
+    ines.push("Log in again")
+    sign_on(ines, "ines@example.org")
+    ines.until(IS_LINKED)
+    ines.open_chat("kai")
+    for text in "Before", "Meanwhile":
+        ines.see(".log", text)
+    ines.tell(kai, "Back")
+    [device] = json.loads(operate(world, "user", "show", "ines", "--json"))["devices"]
+    same(device["device"], stored["device"])
+    # A device that was removed while its page was closed learns only that its token is refused.
+    ines.page.goto("about:blank")
+    operate(world, "user", "log-out", "ines", device["device"])
+    ines.page.goto(world.urls[0])
+    ines.see("p", "the server has removed it")
 
 
 def test_a_reset_link_works_once_also_where_passwords_are_off(world, monkeypatch):

@@ -7,7 +7,7 @@ import RoostOperator
 
 /// Which accounts a list contains.
 struct UserSelection: ParsableArguments {
-    @Option(help: "Only accounts with this text in a name, the e-mail address or the mobile number.")
+    @Option(help: "Only accounts with this text in a name, an e-mail address, the mobile number or a sign-on.")
     var search = ""
     @OptionGroup var node: NodeOption
 
@@ -96,14 +96,20 @@ extension UserCommand {
 
         func run() async throws {
             let users: [ListedAccount] = try await selection.users()
+            let hasSignOns: Bool = users.contains { $0.signOns != nil }
             Output.write(
-                Spreadsheet.header(["user", "display name", "email", "mobile", "state", "created", "devices"]))
+                Spreadsheet.header(
+                    ["user", "display name", "email", "mobile", "state", "created", "devices"]
+                        + (hasSignOns ? ["sign-on issuer", "sign-on subject", "sign-on email"] : [])))
             for user in users where user.state == "active" || user.state == "disabled" {
                 let cells: [String] = [
                     user.user, user.displayName, user.email ?? "", user.mobile ?? "", user.state,
                     user.createdAtMs?.utcText ?? "", "\(user.devices)",
                 ]
-                Output.write(Spreadsheet.line(cells))
+                let people: [SignOnHolder] = user.signOns ?? []
+                let given: [[String?]] = [people.map(\.issuer), people.map(\.subject), people.map(\.email)]
+                let more: [String] = given.map { column in column.map { $0 ?? "" }.joined(separator: " ") }
+                Output.write(Spreadsheet.line(hasSignOns ? cells + more : cells))
             }
             for user in users where user.state == "unreadable" { Output.warning("left out: \(user.user) is damaged") }
         }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import RoostAPI
 import RoostAdmin
 import RoostCore
 import RoostTyping
@@ -47,8 +48,15 @@ struct UserOptions: ParsableArguments {
         print("  mailbox   on \(user.owners.joined(separator: ", "))")
         if user.isTakenBack == true { print("  password  none: the account is taken back, and waits for its owner") }
         if let code = user.recoveryCode { print("  recovery  code is \(code)") }
+        for person in user.signOns ?? [] {
+            let known: [String] = [person.email, person.subject.map { "subject \($0)" }, person.issuer].compactMap {
+                $0
+            }
+            print(
+                "  sign-on   \(([person.isConnected ? "connected" : "not connected"] + known).joined(separator: "  "))")
+        }
         for device in user.devices {
-            let added = device.addedAtMs.utcText
+            let added = device.addedAtMs.utcText + (device.hasEndedLogin == true ? ", login ended" : "")
             print("  device    \(device.device)  since \(added)\(device.name.isEmpty ? "" : "  \(device.name)")")
         }
     }

@@ -141,7 +141,18 @@ package struct AccountResources: ClientFeature {
         }
 
         let (token, device) = newToken(for: account.name, device: known, called: deviceName)
-        try await add(device, to: account, inPlaceOf: replaced)
+        if let signOn = passwords.signOn?.settings {
+            if let replaced, signOn.confirmsByPassword, SignOnTicket(body.password) != nil,
+                try await linked.all(of: name).contains(replaced)
+            {
+                throw Denial.ticketConfirmsNothing
+            }
+            try await SignOnLogins(settings: signOn, accounts: access).admit(device, to: account, by: body.password) {
+                try await add(device, to: account, inPlaceOf: replaced)
+            }
+        } else {
+            try await add(device, to: account, inPlaceOf: replaced)
+        }
         return try .uncached(answer(token), status: .created, request, context)
     }
 

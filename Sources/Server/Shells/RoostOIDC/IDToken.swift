@@ -1,7 +1,8 @@
 import Foundation
 import JWTKit
 
-/// The claims of an ID token, and their checks (OpenID Connect Core 1.0, section 3.1.3.7).
+/// The claims of an ID token, and their checks (OpenID Connect Core 1.0, section 3.1.3.7). A logout token and the
+/// answer of UserInfo have the same form.
 struct IDToken: JWTPayload {
     /// How far the clocks of node and provider may differ, in seconds.
     private static let leeway: TimeInterval = 60
@@ -13,6 +14,7 @@ struct IDToken: JWTPayload {
         case text(String)
         case texts([String])
         case number(Double)
+        case logoutEvent
         case other
 
         init(from decoder: any Decoder) throws {
@@ -23,9 +25,19 @@ struct IDToken: JWTPayload {
                 self = .texts(texts)
             } else if case .success(let number) = Result(catching: { try value.decode(Double.self) }) {
                 self = .number(number)
+            } else if case .success = Result(catching: { try Events.requireLogout(in: decoder) }) {
+                self = .logoutEvent
             } else {
                 self = .other
             }
+        }
+    }
+
+    private enum Events: String, CodingKey {
+        case logout = "http://schemas.openid.net/event/backchannel-logout"
+
+        static func requireLogout(in decoder: any Decoder) throws {
+            _ = try decoder.container(keyedBy: Self.self).nestedContainer(keyedBy: Self.self, forKey: .logout)
         }
     }
 
@@ -40,7 +52,10 @@ struct IDToken: JWTPayload {
         return text
     }
 
-    private func date(_ name: String) -> Date? {
+    /// A text that is not empty.
+    func filled(_ name: String) -> String? { text(name).flatMap { $0.isEmpty ? nil : $0 } }
+
+    func date(_ name: String) -> Date? {
         guard case .number(let seconds)? = claims[name] else { return nil }
         return Date(timeIntervalSince1970: seconds)
     }
@@ -61,12 +76,29 @@ struct IDToken: JWTPayload {
         }
     }
 
-    /// Returns the subject, if the token was made for this client and this attempt.
-    func subject(issuer: String, client: String, attempt: LoginAttempt, now: Date) throws(OIDCFailure) -> String {
+    private func check(issuer: String, client: String) throws(OIDCFailure) {
         guard text("iss") == issuer else { throw .badToken("it is from another issuer") }
         guard audiences.contains(client), text("azp").map({ $0 == client }) ?? (audiences.count == 1) else {
             throw .badToken("it is for another audience")
         }
+    }
+
+    /// What a logout token for this client ends (OpenID Connect Back-Channel Logout 1.0, section 2.6).
+    func logout(issuer: String, client: String, now: Date) throws(OIDCFailure) -> OIDCClient.Logout {
+        try check(issuer: issuer, client: client)
+        guard case .logoutEvent? = claims["events"], claims["nonce"] == nil else {
+            throw .badToken("it has no logout event, or has a nonce")
+        }
+        guard let id = filled("jti"), let issued = date("iat"), issued < now + Self.leeway else {
+            throw .badToken("it lacks jti, or an iat in the past")
+        }
+        guard filled("sub") != nil || filled("sid") != nil else { throw .badToken("it has neither sub nor sid") }
+        return OIDCClient.Logout(issuer: issuer, subject: filled("sub"), session: filled("sid"), id: id)
+    }
+
+    /// Returns the subject, if the token was made for this client and this attempt.
+    func subject(issuer: String, client: String, attempt: LoginAttempt, now: Date) throws(OIDCFailure) -> String {
+        try check(issuer: issuer, client: client)
         guard text("nonce") == attempt.nonce else { throw .badToken("it has the nonce of another login") }
         guard let subject = text("sub"), (1...255).contains(subject.utf8.count) else {
             throw .badToken("it has no subject")

@@ -1,4 +1,5 @@
 import Foundation
+import RoostCore
 import Synchronization
 
 /// Logs people in at an OpenID Connect provider, by the authorization code flow with PKCE.
@@ -27,13 +28,33 @@ public final class OIDCClient: Sendable {
         /// The provider's permanent id of the person.
         public let subject: String
         let token: IDToken
+        let accessToken: String?
+        var userInfo: IDToken?
 
-        /// A claim that is a text.
-        public func claim(_ name: String) -> String? { token.text(name) }
+        /// Whether the provider has said when it last authenticated the person.
+        public var hasAuthTime: Bool { token.date("auth_time") != nil }
+        /// The provider's id of the browser's session.
+        public var session: String? { token.filled("sid") }
+
+        /// A claim that is a text, and not empty.
+        public func claim(_ name: String) -> String? { token.filled(name) ?? userInfo?.filled(name) }
+    }
+
+    /// The provider's order to end logins. It has a subject, a session, or both.
+    public struct Logout: Sendable {
+        /// The provider, in its own spelling.
+        public let issuer: String
+        /// The person.
+        public let subject: String?
+        /// The session; `nil` for all of the person's.
+        public let session: String?
+        /// The id of the order.
+        public let id: String
     }
 
     private struct TokenAnswer: Decodable {
         let idToken: String?
+        let accessToken: String?
         let error: String?
     }
 
@@ -64,16 +85,41 @@ public final class OIDCClient: Sendable {
     /// Redeems the code with which the provider has sent the browser back.
     public func finish(_ attempt: LoginAttempt, code: String) async throws(OIDCFailure) -> Login {
         let provider = try await metadata()
-        let signed = try await redeem(code, attempt, at: provider)
+        let (signed, accessToken): (String, String?) = try await redeem(code, attempt, at: provider)
         // Logins are rare, so the keys are not cached: a new key works at once, and a withdrawn one fails at once.
         let token = try await requests.get(SigningKeys.self, from: provider.jwksUri).verify(signed)
         let subject = try token.subject(issuer: provider.issuer, client: registration.id, attempt: attempt, now: Date())
-        return Login(issuer: provider.issuer, subject: subject, token: token)
+        return Login(issuer: provider.issuer, subject: subject, token: token, accessToken: accessToken)
+    }
+
+    /// Adds the claims of the UserInfo endpoint, if there is one (OpenID Connect Core 1.0, section 5.3).
+    public func addUserInfo(to login: inout Login) async throws(OIDCFailure) {
+        guard let address = try await metadata().userinfoEndpoint, let token = login.accessToken else { return }
+        // The HTTP client's complaint about a bad header would put the token into the log.
+        guard ProviderMetadata.allows(address, issuer: registration.issuer),
+            token.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F })
+        else { throw .unusable("UserInfo has no HTTPS, or the access token is malformed") }
+        let claims: IDToken = try await requests.get(IDToken.self, from: address, bearer: token)
+        guard claims.text("sub") == login.subject else { throw .unusable("UserInfo does not name the same subject") }
+        login.userInfo = claims
+    }
+
+    /// Checks a logout token, which anybody may have sent.
+    public func logout(_ signed: String) async throws(OIDCFailure) -> Logout {
+        // JWTKit decodes before it checks the signature. Nesting costs stack, and combining marks quadratic time.
+        let parts: [[UInt8]] = Array(signed.utf8).split(separator: UInt8(ascii: ".")).map { Base64URL.decode($0) ?? [] }
+        let json: [UInt8] = Array(parts.prefix(2).joined())
+        guard parts.count == 3, !parts.contains(where: \.isEmpty), json.count(where: "[{".utf8.contains) <= 32,
+            json.count(where: { $0 >= 0x80 || $0 == UInt8(ascii: "\\") }) <= 256, !json.contains(0)
+        else { throw .unsigned }
+        let provider: ProviderMetadata = try await metadata()
+        let token: IDToken = try await requests.get(SigningKeys.self, from: provider.jwksUri).verify(signed)
+        return try token.logout(issuer: provider.issuer, client: registration.id, now: Date())
     }
 
     private func redeem(
         _ code: String, _ attempt: LoginAttempt, at provider: ProviderMetadata
-    ) async throws(OIDCFailure) -> String {
+    ) async throws(OIDCFailure) -> (String, String?) {
         var fields: [(String, String)] = [
             ("grant_type", "authorization_code"), ("code", code), ("redirect_uri", registration.returnAddress),
             ("code_verifier", attempt.verifier),
@@ -89,7 +135,7 @@ public final class OIDCClient: Sendable {
         }
         let answer = try await requests.post(
             TokenAnswer.self, to: provider.tokenEndpoint, form: Self.form(fields), authorization: authorization)
-        if let token = answer.idToken { return token }
+        if let token = answer.idToken { return (token, answer.accessToken) }
         guard answer.error != "invalid_grant" else { throw .badCode }
         let error = (answer.error ?? "no ID token").prefix(40).debugDescription
         throw .unusable("the provider answers \(error): check oidc-client-id and oidc-client-secret")

@@ -4,8 +4,11 @@ public enum OIDCFailure: Error, Equatable, Sendable {
     case unusable(String)
     /// The provider does not accept the code. Anybody can cause this.
     case badCode
-    /// The provider's ID token proves nothing.
+    /// The provider's token proves nothing.
     case badToken(String)
     /// Too many requests are waiting for the provider.
     case busy
+
+    /// The token is not the provider's.
+    public static let unsigned: OIDCFailure = .badToken("none of the provider's published keys has signed it")
 }

@@ -6,6 +6,7 @@ struct ProviderMetadata: Decodable, Sendable {
     let authorizationEndpoint: String
     let tokenEndpoint: String
     let jwksUri: String
+    let userinfoEndpoint: String?
     let scopesSupported: [String]?
     let tokenEndpointAuthMethodsSupported: [String]?
 
@@ -19,6 +20,11 @@ struct ProviderMetadata: Decodable, Sendable {
         return url.scheme == "https" || url.scheme == "http" && ["localhost", "127.0.0.1", "::1"].contains(host)
     }
 
+    /// Whether this issuer may name the address.
+    static func allows(_ address: String, issuer: String) -> Bool {
+        isProtected(address) && (address.hasPrefix("https:") || issuer.hasPrefix("http:"))
+    }
+
     private static func withoutLastSlash(_ text: String) -> String {
         text.hasSuffix("/") ? String(text.dropLast()) : text
     }
@@ -28,9 +34,7 @@ struct ProviderMetadata: Decodable, Sendable {
         guard Self.withoutLastSlash(issuer) == Self.withoutLastSlash(expected) else {
             throw .unusable("the provider calls itself \(issuer.prefix(200).debugDescription): check oidc-issuer")
         }
-        let isAllowed: (String) -> Bool = {
-            Self.isProtected($0) && ($0.hasPrefix("https:") || expected.hasPrefix("http:"))
-        }
+        let isAllowed: (String) -> Bool = { Self.allows($0, issuer: expected) }
         guard [authorizationEndpoint, tokenEndpoint, jwksUri].allSatisfy(isAllowed) else {
             throw .unusable("the provider names an address without HTTPS: check its public address")
         }

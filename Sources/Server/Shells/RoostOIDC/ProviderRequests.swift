@@ -16,8 +16,12 @@ final class ProviderRequests: Sendable {
 
     private let running = Atomic<Int>(0)
 
-    func get<Answer: Decodable>(_ type: Answer.Type, from address: String) async throws(OIDCFailure) -> Answer {
-        try await send(HTTPClientRequest(url: address))
+    func get<Answer: Decodable>(
+        _ type: Answer.Type, from address: String, bearer: String? = nil
+    ) async throws(OIDCFailure) -> Answer {
+        var request: HTTPClientRequest = HTTPClientRequest(url: address)
+        if let bearer { request.headers.add(name: "Authorization", value: "Bearer \(bearer)") }
+        return try await send(request)
     }
 
     func post<Answer: Decodable>(

@@ -35,6 +35,6 @@ struct SigningKeys: Decodable {
                 continue
             }
         }
-        throw .badToken("none of the provider's published keys has signed it")
+        throw .unsigned
     }
 }

@@ -14,6 +14,12 @@ public struct OIDCSettings: Equatable, Sendable {
     public var nameClaim = "preferred_username"
     /// Whether passwords are refused.
     public var isOnlyLogin = false
+    /// Whether a new account must take the name from the claim.
+    public var fixesNames: Bool = false
+    /// Whether only the password confirms a step that cannot be undone.
+    public var confirmsByPassword: Bool = false
+    /// The greatest age of a login; 0 for none.
+    public var loginSeconds: Int = 0
 
     func check() throws(SettingsError) {
         guard issuer.isEmpty == clientID.isEmpty, !(isOnlyLogin && issuer.isEmpty) else {

@@ -5,12 +5,23 @@ import { AdminRefusal, get, post } from "../admin.js";
 import { facts, load, showLink } from "../parts.js";
 import { capital, moment, number } from "../units.js";
 
-/** @typedef {{ user: string, state: string, displayName: string, email?: string, mobile?: string }} User */
-/** @typedef {{ device: string, name: string, addedAtMs: number }} Device */
+/** @typedef {{ issuer?: string, subject?: string, email?: string, isConnected: boolean }} SignOn */
+/**
+ * @typedef {{ user: string, state: string, displayName: string, email?: string, mobile?: string,
+ *     signOns?: SignOn[] }} User
+ */
+/** @typedef {{ device: string, name: string, addedAtMs: number, hasEndedLogin?: boolean }} Device */
 /** @typedef {(next?: User) => void} Changed Gets nothing when the name is free again. */
 
 /** @param {Device} device */
-const nameOf = ({ name, addedAtMs }) => `${name || "without a name"}, since ${moment(addedAtMs, Date.now())}`;
+const nameOf = ({ name, addedAtMs, hasEndedLogin }) =>
+    `${name || "without a name"}, since ${moment(addedAtMs, Date.now())}${hasEndedLogin ? ", login ended" : ""}`;
+
+/** @param {SignOn} signOn */
+const signOnFacts = ({ issuer, subject, email, isConnected }) => [
+    ["Sign-on", isConnected ? "Connected" : "Not connected"], ["Sign-on e-mail", email], ["Subject", subject],
+    ["Issuer", issuer],
+];
 
 /** @param {string} user @param {Device[]} devices @param {Changed} changed */
 function deeds(user, devices, changed) {
@@ -72,7 +83,7 @@ export function openUser(name, changed = () => {}) {
     const dialog = openDialog(name, content);
     void load(content, async () => {
         /** @type {User & { devices: Device[], contacts: number, recoveryCode?: string, isTakenBack?: boolean }} */
-        const { state, displayName, email, mobile, devices, contacts, recoveryCode, isTakenBack } =
+        const { state, displayName, email, mobile, devices, contacts, recoveryCode, isTakenBack, signOns = [] } =
             await get(`user?user=${encodeURIComponent(name)}`);
         const possible = deeds(name, devices, changed).filter(({ states }) => states.includes(state));
         const rows = possible.map(({ text, check, ...form }) => {
@@ -86,6 +97,7 @@ export function openUser(name, changed = () => {}) {
         const known = [
             ["State", capital(state)], ["Full name", displayName], ["E-mail", email], ["Mobile", mobile],
             ["Password", isTakenBack ? "None: taken back" : ""], ["Recovery code", capital(recoveryCode ?? "none")],
+            ...signOns.flatMap(signOnFacts),
             ["Contacts", number(contacts)], ...devices.map((device) => ["Device", nameOf(device)]),
         ];
         return [

@@ -65,8 +65,10 @@ export function usersPage(signal) {
 
     function draw() {
         const search = wanted();
-        const users = (found?.users ?? []).filter(({ user, displayName, email, mobile }) =>
-            [user, displayName, email, mobile].some((text) => text?.toLowerCase().includes(search)));
+        const users = (found?.users ?? []).filter(({ user, displayName, email, mobile, signOns = [] }) =>
+            [user, displayName, email, mobile, ...signOns.flatMap((one) => [one.subject, one.email])]
+                .some((text) => text?.toLowerCase().includes(search))
+            || signOns.some(({ issuer }) => issuer?.toLowerCase() === search));
         if (users.length === 0 && isComplete()) return [nothing(search ? "Nobody matches." : "No accounts yet.")];
         const rows = users.slice(0, shownCount)
             .map((person) => row(person, () => openUser(person.user, (next) => replace(person.user, next))));

@@ -1,3 +1,4 @@
+import { loadAccount } from "../../account/account.js";
 import { leaveForProvider } from "../../account/sign-on.js";
 import { Api, Refusal } from "../../api/api.js";
 import { fillIn, toast } from "../../elements/dialogs.js";
@@ -122,6 +123,7 @@ export class Gate extends HTMLElement {
     #invitation = linkValues().get("invite") ?? undefined;
     #reset = linkValues().get("reset");
     #ticket = "";
+    #hasFixedName = false;
     /** How one gets in here. The defaults hold for an older node, and without a network. */
     #offer = {
         mode: "open", passwords: true, label: "", inviter: "", inviterName: "", groups: /** @type {string[]} */ ([]),
@@ -148,9 +150,14 @@ export class Gate extends HTMLElement {
     async #prepare() {
         const api = new Api();
         if (this.#known.login) {
-            const { user, name, ticket } = await this.#known.login;
+            const { user, name, ticket, fixedName = false, disconnected } = await this.#known.login;
             if (user) return this.#finish(await this.#logIn("sessions", { name: user, password: ticket }));
-            [this.#known.name, this.#ticket] = [name, ticket];
+            // The password works again after a sign-on. Without passwords, the server's refusal says what to do.
+            if (disconnected && (await api.get("sign-up")).passwords) {
+                this.#known.name = name;
+                return this.#show("login");
+            }
+            [this.#known.name, this.#ticket, this.#hasFixedName] = [name, ticket, fixedName];
         } else if (this.#door === "reset") {
             this.#known.name = (await api.post("password-reset", { code: this.#reset })).user;
         } else {
@@ -219,7 +226,7 @@ export class Gate extends HTMLElement {
         const text = texts[door];
         const name = make("input", {
             id: "name", autocomplete: "username", autocapitalize: "none", spellcheck: "false", maxlength: 64,
-            required: true, dir: "ltr", readonly: door === "reset",
+            required: true, dir: "ltr", readonly: door === "reset" || this.#hasFixedName,
         });
         const password = make("input", {
             id: "password", type: "password", autocomplete: isNew ? "new-password" : "current-password", required: true,
@@ -283,11 +290,16 @@ export class Gate extends HTMLElement {
 
     /**
      * @param {string} path Of a resource that answers with a session.
-     * @param {object} credentials
+     * @param {Record<string, unknown>} credentials
      * @returns {Promise<Account>}
      */
     async #logIn(path, credentials) {
         const session = { ...credentials, deviceName: deviceName() };
+        const before = await loadAccount();
+        if (before?.lastToken && path === "sessions" && before.user === credentials.name) {
+            const renewed = await (await import("../../account/renewal.js")).renew(before, credentials);
+            if (renewed) return renewed;
+        }
         try {
             return await new Api().post(path, session);
         } catch (error) {

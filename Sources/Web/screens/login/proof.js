@@ -9,7 +9,7 @@ import { explain } from "../../wording/words.js";
 // Dialogs in which people prove who they are: by their password, or at the server's provider.
 
 /** @typedef {import("../../api/api.js").Api} Api */
-/** @typedef {{ label: string, connected: boolean, hasPassword: boolean }} SignOn */
+/** @typedef {{ label: string, connected: boolean, hasPassword: boolean, confirmsByPassword?: boolean }} SignOn */
 
 /** @param {Api} api @returns {Promise<SignOn>} */
 export const signOnOf = (api) => api.get("me/sso").catch(() => ({ label: "", connected: false, hasPassword: true }));
@@ -58,15 +58,16 @@ function ticketField(api, label) {
  *     more?: import("../../elements/make.js").Child[], isBad?: boolean }} question
  */
 export async function askPassword(api, { title, text, deed, act, more = [], isBad = true }) {
-    const { label, connected, hasPassword } = await signOnOf(api);
-    let proof = connected ? ticketField(api, label) : passwordField(t("Your password"), "password");
+    const { label, connected, hasPassword, confirmsByPassword } = await signOnOf(api);
+    const byProvider = connected && !(confirmsByPassword && hasPassword);
+    let proof = byProvider ? ticketField(api, label) : passwordField(t("Your password"), "password");
     const usePassword = () => {
         const { element } = proof;
         proof = passwordField(t("Your password"), "password");
         element.replaceWith(proof.element);
         document.getElementById("password")?.focus();
     };
-    if (connected && hasPassword) proof.element.append(button(t("Use my password"), usePassword, "text-btn"));
+    if (byProvider && hasPassword) proof.element.append(button(t("Use my password"), usePassword, "text-btn"));
     const content = [make("p", { class: "soft" }, text), ...more, proof.element];
     openForm({ title, deed, content, isBad, save: () => act(proof.value()) });
 }
@@ -87,6 +88,7 @@ export function changePassword(api, { label, connected, hasPassword }, reload) {
             if (!hasPassword) await api.put("me/sso", { ticket: proof.value(), password: next.value() });
             await reload();
             toast(t("Password changed"));
+            if (connected && hasPassword) connectProvider(api, { label, connected, hasPassword }, reload);
         },
     });
 }

@@ -140,17 +140,27 @@ package struct RegionEvacuation: Sendable {
         let ours: [UInt8] = try await here.perform(.read(key)).value()
         guard !ours.isEmpty else { return RegionStock() }
         let theirs: [UInt8] = try await there.perform(.read(key)).value()
-        guard !theirs.isEmpty, let user = try await user(ofSignOn: ours) else { return try await takeRegister(at: key) }
-        let rival: String? = try await self.user(ofSignOn: theirs)
+        guard !theirs.isEmpty, let user = try await user(ofSignOn: ours, at: key) else {
+            return try await takeRegister(at: key)
+        }
+        var rival: String? = try await self.user(ofSignOn: theirs, at: key)
+        if try await hasEnded(signOn: theirs), try await !hasEnded(signOn: ours) { rival = nil }
         let found: RegionStock = try await takeRegister(at: key, replacing: rival == nil ? theirs : [])
         return rival == nil || rival == user ? found : RegionStock(endedSignOns: [user])
     }
 
-    /// The account that a sign-on opens, or is creating.
-    private func user(ofSignOn value: [UInt8]) async throws -> String? {
+    private func hasEnded(signOn value: [UInt8]) async throws -> Bool {
+        guard let tie = try SignOnIdentity.record(in: value)?.tie, let name = UserName(tie.user) else { return true }
+        return try await accounts.account(named: name).map(tie.holds) == false
+    }
+
+    /// The account that a sign-on has, or is creating.
+    private func user(ofSignOn value: [UInt8], at key: Address) async throws -> String? {
         guard let tie = try SignOnIdentity.record(in: value)?.tie, let name = UserName(tie.user) else { return nil }
-        let holds: Bool = try await accounts.account(named: name).map(tie.holds) ?? (tie.heldUntil > WallClock.seconds)
-        return holds ? tie.user : nil
+        guard try await accounts.account(named: name) != nil else {
+            return tie.heldUntil > WallClock.seconds ? tie.user : nil
+        }
+        return try await SignOnLedgers(accounts).account(of: tie, at: key)?.name.text
     }
 
     /// A value in the target stays, unless it is the `unused` one: it is this one, or a later one.

@@ -18,7 +18,7 @@ public struct AccountDirectory: Sendable {
 
     private let registers: any RegisterService
     private let mailboxes: any MailboxService
-    private let slotCount: @Sendable () async -> SlotCount?
+    let slotCount: @Sendable () async -> SlotCount?
 
     /// A page ends with the slots in which it reaches this size.
     private static let pageAccounts = 2000
@@ -72,6 +72,23 @@ public struct AccountDirectory: Sendable {
     }
 
     private func accounts(of slot: Slot) async throws -> [ListedAccount] {
+        let stored: [Address: [UInt8]] = try await values(of: slot)
+        let ledgers: SignOnLedgers = SignOnLedgers(AccountAccess(registers: registers))
+        var accounts: [ListedAccount] = []
+        for (address, value) in stored {
+            guard let name = address.user else { continue }
+            let createdAt: WallTime? = stored[address.part(.created)].flatMap(Self.time)
+            var account: ListedAccount = ListedAccount(name, stored: value, createdAt: createdAt)
+            if let ledger = stored[address.part(.signOnLedger)], account.state != "unreadable" {
+                account.signOns = try await ledgers.holders(of: Account(decoding: value), listed: ledger)
+            }
+            accounts.append(account)
+        }
+        return accounts
+    }
+
+    /// The accounts of a slot, and the parts that a list shows.
+    func values(of slot: Slot) async throws -> [Address: [UInt8]] {
         var values: [Address: [UInt8]] = [:]
         var after: Address?
         repeat {
@@ -84,10 +101,7 @@ public struct AccountDirectory: Sendable {
             values.merge(page.values) { $1 }
             after = page.next
         } while after != nil
-        return values.compactMap { address, value in
-            guard let name = address.user else { return nil }
-            return ListedAccount(name, stored: value, createdAt: values[address.part(.created)].flatMap(Self.time))
-        }
+        return values
     }
 
     // MARK: The time of creation

@@ -17,6 +17,8 @@ public struct ListedAccount: Codable, Equatable, Sendable {
     public let devices: Int
     /// When the account was created, in milliseconds since 1970; `nil` if that was not recorded.
     public let createdAtMs: WallTime?
+    /// Whose it is at the provider of single sign-on.
+    public internal(set) var signOns: [SignOnHolder]?
 
     init(_ name: UserName, stored: [UInt8], createdAt: WallTime?) {
         let account: Account?
@@ -34,8 +36,12 @@ public struct ListedAccount: Codable, Equatable, Sendable {
         createdAtMs = account?.state == .deleted ? nil : createdAt
     }
 
-    /// Whether a name, the e-mail address or the number contains a text in lower case.
+    /// Whether a name, an e-mail address, the number or a sign-on contains a text in lower case.
     public func contains(_ text: String) -> Bool {
-        text.isEmpty || [user, displayName.lowercased(), email ?? "", mobile ?? ""].contains { $0.contains(text) }
+        // Everybody has the same issuer, so a part of it would find all.
+        if signOns?.contains(where: { $0.issuer?.lowercased() == text }) == true { return true }
+        let own: [String?] = [user, displayName, email, mobile]
+        let given: [String?] = (signOns ?? []).flatMap { [$0.subject, $0.email] }
+        return text.isEmpty || (own + given).contains { $0?.lowercased().contains(text) == true }
     }
 }

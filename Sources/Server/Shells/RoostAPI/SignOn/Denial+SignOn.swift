@@ -1,10 +1,27 @@
+import RoostCore
 import RoostTransport
 
 extension Denial {
     static let badTicket = Denial(
         .unproven, .signOnFailed, "this login is too old or is another account's: log in at the provider again")
-    static let alreadyConnected = Denial(
-        .conflict, .alreadyConnected, "this login at the provider already has an account: log in to that one")
+    static let providerNeeded: Denial = Denial(
+        .forbidden, .passwordsOff, "your password works again after you have used single sign-on in a browser")
+    static let ticketConfirmsNothing: Denial = Denial(
+        .forbidden, .badRequest, "this step needs your password: if you have none, ask the operators for a link")
+
+    static func alreadyConnected(to user: String) -> Denial {
+        Denial(
+            .conflict, .alreadyConnected,
+            "this login at the provider has the account \(user). After a new password, connect it again in that "
+                + "account's settings. If you cannot log in there, ask the operators for a link")
+    }
+
+    static func fixedName(_ name: String?) -> Denial {
+        guard let name, UserName(name) != nil else {
+            return .badRequest("the provider gives no user name for you: tell the operators")
+        }
+        return .badRequest("the provider decides your user name: it is \(name)")
+    }
 
     static func signOn(_ failure: SignOnFailure) -> Denial {
         switch failure {

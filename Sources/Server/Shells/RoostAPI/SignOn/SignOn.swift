@@ -8,6 +8,12 @@ public struct SignOn: Sendable {
     let label: String
     /// Whether sign-up and login with a password are off.
     let isOnlyLogin: Bool
+    /// Whether a new account must take the name that the provider gives.
+    public var fixesNames: Bool = false
+    /// Whether a ticket never stands for the current password.
+    public var confirmsByPassword: Bool = false
+    /// The greatest age of a login; 0 for none.
+    public var loginSeconds: Int = 0
 
     /// Creates the settings.
     public init(provider: any SignOnProvider, label: String, isOnlyLogin: Bool) {
@@ -25,6 +31,9 @@ public protocol SignOnProvider: Sendable {
 
     /// The person who has come back with a code.
     func person(code: String, secret: [UInt8], isFresh: Bool) async throws(SignOnFailure) -> SignOnPerson
+
+    /// The logins that a token of the service ends.
+    func logout(token: String) async throws(SignOnFailure) -> SignOnLogout
 }
 
 /// Why a provider has named nobody.

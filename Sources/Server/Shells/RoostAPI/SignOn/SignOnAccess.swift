@@ -9,43 +9,51 @@ struct SignOnAccess: Sendable {
     let accounts: AccountAccess
 
     private var registers: any RegisterService { accounts.registers }
+    var ledgers: SignOnLedgers { SignOnLedgers(accounts) }
 
     /// A person's record stays in the region of the first login.
     private func holder(of person: String) async throws(Denial) -> any RegisterService {
         try await registers.holder(of: SignOnIdentity.self, key: person)
     }
 
-    func store(_ ticket: SignOnTicket, isFresh: Bool) async throws {
-        let now = WallClock.seconds
+    func store(_ ticket: SignOnTicket, of person: SignOnPerson, isFresh: Bool) async throws {
+        let (now, sealed): (Int, Data) = (WallClock.seconds, try ticket.seal(person))
         try await holder(of: ticket.person).update(SignOnIdentity.self, key: ticket.person) { identity in
             identity = identity ?? SignOnIdentity()
-            identity?.add(ticket, isFresh: isFresh, now: now)
+            identity?.add(ticket, session: person.session, sealedPerson: sealed, isFresh: isFresh, now: now)
         }
     }
 
-    /// Throws unless the ticket is valid. Returns the tie of its person, which may have ended.
-    func tie(of ticket: SignOnTicket, mustBeFresh: Bool) async throws(Denial) -> SignOnIdentity.Tie? {
-        guard let identity = try await holder(of: ticket.person).record(SignOnIdentity.self, key: ticket.person),
-            identity.accepts(ticket, mustBeFresh: mustBeFresh, now: WallClock.seconds)
-        else { throw .badTicket }
-        return identity.tie
+    func identity(of person: String) async throws(Denial) -> SignOnIdentity {
+        try await holder(of: person).record(SignOnIdentity.self, key: person) ?? SignOnIdentity()
+    }
+
+    /// Throws unless the ticket is valid.
+    func visit(of ticket: SignOnTicket, mustBeFresh: Bool) async throws(Denial) -> SignOnVisit {
+        try await identity(of: ticket.person).visit(of: ticket, mustBeFresh: mustBeFresh, now: WallClock.seconds)
     }
 
     /// Throws unless the ticket is valid for this account.
     func check(_ ticket: SignOnTicket, for account: Account?, mustBeFresh: Bool) async throws(Denial) {
-        let found = try await tie(of: ticket, mustBeFresh: mustBeFresh)
-        guard let account, found?.holds(account) == true else { throw .badTicket }
+        if mustBeFresh, settings.confirmsByPassword { throw .ticketConfirmsNothing }
+        let found: SignOnVisit = try await visit(of: ticket, mustBeFresh: mustBeFresh)
+        guard let account, found.tie?.holds(account) == true else { throw .badTicket }
     }
 
-    func account(of person: SignOnPerson) async throws(Denial) -> Account? {
-        try await account(of: holder(of: person.key).record(SignOnIdentity.self, key: person.key)?.tie)
+    /// The person's account, even if the tie no longer opens it.
+    func account(of tie: SignOnIdentity.Tie?, person: String) async throws(Denial) -> Account? {
+        try await ledgers.account(of: tie, at: SignOnIdentity.address(of: person))
     }
 
-    func account(of tie: SignOnIdentity.Tie?) async throws(Denial) -> Account? {
-        guard let tie, let name = UserName(tie.user), let account = try await accounts.account(named: name) else {
-            return nil
+    /// Throws if the person has an account with another name, or is about to get one. First logins in two regions
+    /// can leave a record in each.
+    func requireNoAccount(of person: String, except name: UserName) async throws(Denial) {
+        for region in registers.everywhere {
+            guard let tie = try await region.record(SignOnIdentity.self, key: person)?.tie, tie.user != name.text
+            else { continue }
+            if try await account(of: tie, person: person) != nil { throw .alreadyConnected(to: tie.user) }
+            if tie.heldUntil > WallClock.seconds { throw .changedMeanwhile }
         }
-        return tie.holds(account) && account.isPerson ? account : nil
     }
 
     /// Of several requests that have read the same tie, only one can replace it.
@@ -63,22 +71,16 @@ struct SignOnAccess: Sendable {
         }
     }
 
-    func noteConnection(of name: UserName, salt: [UInt8]) async throws {
-        try await registers.home(of: Address(name)).update(SignOnConnection.self, key: name.text) {
-            $0 = SignOnConnection(salt: Data(salt))
+    /// Notes at the account that the provider has vouched for a person, whose tie has this salt.
+    func note(_ visit: SignOnVisit, at account: Account, salt: Data) async throws {
+        try await ledgers.update(of: account) { ledger, present in
+            ledger.add(visit, to: account, salt: salt)
+            guard ledger.people.contains(where: { $0.key == visit.key && $0.governs(present) }) else { return }
+            ledger.confirmedAt = max(ledger.confirmedAt, visit.time)
         }
-    }
-
-    func isConnected(_ account: Account) async throws(Denial) -> Bool {
-        let (name, salt): (String, Data) = (account.name.text, Data(account.password.salt))
-        let home: any RegisterService = try await registers.home(of: Address(account.name))
-        if try await home.record(SignOnConnection.self, key: name)?.salt == salt { return true }
-        guard !registers.otherRegions.isEmpty,
-            try await !home.perform(.read(Address(account.name).part(.home))).value().isEmpty
-        else { return false }
-        // The user has moved, and the record may be in a former home.
-        for region in registers.everywhere
-        where try await region.record(SignOnConnection.self, key: name)?.salt == salt { return true }
-        return false
+        guard salt == Data(account.password.salt) else { return }
+        try await registers.home(of: Address(account.name)).update(SignOnConnection.self, key: account.name.text) {
+            $0 = SignOnConnection(salt: salt)
+        }
     }
 }

@@ -3,13 +3,14 @@ import RoostCore
 import RoostRegisters
 
 /// What the cluster knows about a person at the provider, under `SignOnPerson.key`.
-struct SignOnIdentity: ClusterRecord {
-    static let kind: StoredKind = .signOn
+package struct SignOnIdentity: ClusterRecord {
+    package static let kind: StoredKind = .signOn
     private static let ticketsMax = 8
     private static let ticketSeconds = 600
 
     /// Names an account together with the salt of its password. So the tie ends when the name gets a new holder, and
-    /// when the password is changed or reset: a thief who has connected a login of their own is locked out.
+    /// when the password is changed or reset: a thief who has connected a login of their own is locked out. An
+    /// ended tie still keeps the person from a second account: see `SignOnLedgers.account(of:at:)`.
     struct Tie: Codable, Equatable, Sendable {
         let user: String
         let salt: Data
@@ -26,19 +27,35 @@ struct SignOnIdentity: ClusterRecord {
         let isFresh: Bool
         /// Seconds since 1970.
         let endsAt: Int
+        let session: String?
+        let sealedPerson: Data?
     }
 
     var tie: Tie?
     var tickets: [Ticket] = []
+    /// The ids of the last logouts. A copy of their tokens ends no later login.
+    var logouts: [String]?
 
-    mutating func add(_ ticket: SignOnTicket, isFresh: Bool, now: Int) {
+    mutating func add(_ ticket: SignOnTicket, session: String?, sealedPerson: Data, isFresh: Bool, now: Int) {
         let others: [Ticket] = tickets.filter { $0.endsAt > now && $0.hash != ticket.hash }
         tickets = others.suffix(Self.ticketsMax - 1)
-        tickets.append(Ticket(hash: ticket.hash, isFresh: isFresh, endsAt: now + Self.ticketSeconds))
+        tickets.append(
+            Ticket(
+                hash: ticket.hash, isFresh: isFresh, endsAt: now + Self.ticketSeconds, session: session,
+                sealedPerson: sealedPerson))
     }
 
-    func accepts(_ ticket: SignOnTicket, mustBeFresh: Bool, now: Int) -> Bool {
-        tickets.contains { $0.hash == ticket.hash && $0.endsAt > now && ($0.isFresh || !mustBeFresh) }
+    func visit(of ticket: SignOnTicket, mustBeFresh: Bool, now: Int) throws(Denial) -> SignOnVisit {
+        guard let found = tickets.first(where: { $0.hash == ticket.hash }), found.endsAt > now,
+            found.isFresh || !mustBeFresh
+        else { throw .badTicket }
+        return SignOnVisit(
+            key: ticket.person, person: try ticket.open(found.sealedPerson), time: found.endsAt - Self.ticketSeconds,
+            tie: tie)
+    }
+
+    mutating func note(_ logout: SignOnLogout) {
+        logouts = Array((logouts ?? []).filter { $0 != logout.id }.suffix(15)) + [logout.id]
     }
 }
 

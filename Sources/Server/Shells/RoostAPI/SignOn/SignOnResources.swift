@@ -27,6 +27,21 @@ struct SignOnResources: ClientFeature {
         }
     }
 
+    private struct Offer: Encodable {
+        let label: String
+        /// Whether the device of the request's token is still in the account. The token need not be valid.
+        var renewable: Bool?
+    }
+
+    private struct Finished: Encodable {
+        let ticket: String
+        var user: String?
+        var name: String?
+        var fixedName: Bool?
+        /// Whether `name` is the person's account, which a new password has disconnected.
+        var disconnected: Bool?
+    }
+
     private struct NewUser: Decodable {
         let ticket: String
         let name: String
@@ -47,6 +62,7 @@ struct SignOnResources: ClientFeature {
         let label: String
         let connected: Bool
         let hasPassword: Bool
+        let confirmsByPassword: Bool?
     }
 
     /// Returns `nil` on a node without single sign-on.
@@ -72,7 +88,12 @@ struct SignOnResources: ClientFeature {
 
     /// `GET /v1/sso`
     private func describe(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        try .uncached(["label": access.settings.label], request, context)
+        var offer: Offer = Offer(label: access.settings.label)
+        if let token = AccountAccess.token(of: request) {
+            let devices: [Account.Device] = try await access.accounts.account(named: token.user)?.devices ?? []
+            offer.renewable = devices.contains { $0.id == token.device }
+        }
+        return try .uncached(offer, request, context)
     }
 
     /// `POST /v1/sso/start`
@@ -97,19 +118,29 @@ struct SignOnResources: ClientFeature {
         let person: SignOnPerson = try await askProvider(context) {
             try await $0.person(code: code, secret: body.secretBytes(), isFresh: body.fresh == true)
         }
-        let account: Account? = try await access.account(of: person)
+        let tie: SignOnIdentity.Tie? = try await access.identity(of: person.key).tie
+        let account: Account? = try await access.account(of: tie, person: person.key)
         if AccountAccess.token(of: request) != nil {
             _ = try await access.accounts.caller(of: request, share: .device)
         } else if account == nil {
             // Before any write, so that the strangers of a public provider leave nothing behind.
             try await admission.check(invitation: body.invitation)
         }
-        if let account { try await access.noteConnection(of: account.name, salt: account.password.salt) }
+        if let account, let tie {
+            let visit: SignOnVisit = SignOnVisit(key: person.key, person: person, time: WallClock.seconds)
+            try await access.note(visit, at: account, salt: tie.salt)
+        }
         let ticket = SignOnTicket(person: person.key, secret: passwords.passwords.randomBytes(SignOnTicket.secretBytes))
-        try await access.store(ticket, isFresh: body.fresh == true)
-        var fields: [String: String] = ["ticket": ticket.text]
-        if let account { fields["user"] = account.name.text } else { fields["name"] = person.name }
-        return try .uncached(fields, request, context)
+        try await access.store(ticket, of: person, isFresh: body.fresh == true)
+        var answer: Finished = Finished(ticket: ticket.text)
+        if let account, tie?.holds(account) == true {
+            answer.user = account.name.text
+        } else {
+            answer.name = account?.name.text ?? person.name
+            if account != nil || access.settings.fixesNames { answer.fixedName = true }
+            if account != nil { answer.disconnected = true }
+        }
+        return try .uncached(answer, request, context)
     }
 
     /// Counts as a lookup by the address, whose limit is large enough for an office.
@@ -132,19 +163,27 @@ struct SignOnResources: ClientFeature {
         guard let name = UserName(body.name) else { throw Denial.badUserName }
         guard let ticket = SignOnTicket(body.ticket) else { throw Denial.badTicket }
         try passwords.limits.take(.lookup, .address(context.clientAddress.limitKey))
-        let old = try await access.tie(of: ticket, mustBeFresh: false)
-        if try await isTied(old, to: name) { return try .uncached(["user": name.text], request, context) }
+        let visit: SignOnVisit = try await access.visit(of: ticket, mustBeFresh: false)
+        let old: SignOnIdentity.Tie? = visit.tie
+        if let old, let account = try await ownAccount(of: visit, named: name) {
+            guard old.holds(account) else { throw Denial.alreadyConnected(to: old.user) }
+            try await access.note(visit, at: account, salt: old.salt)
+            return try .uncached(["user": name.text], request, context)
+        }
+        if access.settings.fixesNames, visit.person?.name != name.text { throw Denial.fixedName(visit.person?.name) }
 
         // A repeated request keeps the salt, because its first try may still succeed.
         var salt = Data(passwords.passwords.randomBytes(16))
         if let old, old.user == name.text, old.heldUntil > 0 { salt = old.salt }
         let tie = SignOnIdentity.Tie(user: name.text, salt: salt, heldUntil: WallClock.seconds + Self.creationSeconds)
         try await access.replace(old, with: tie, of: ticket)
+        let account: Account = Account(name: name, password: .unset(salt: Array(salt)))
         do {
+            try await access.requireNoAccount(of: ticket.person, except: name)
             let welcome = try await admission.signUp(name, invitation: body.invitation, from: context.clientAddress) {
-                () async throws(Denial) -> Account in Account(name: name, password: .unset(salt: Array(salt)))
+                () async throws(Denial) -> Account in account
             }
-            try await access.noteConnection(of: name, salt: Array(salt))
+            try await access.note(visit, at: account, salt: salt)
             try await access.release(tie, of: ticket)
             let created = Created(user: name.text, groupsNotJoined: welcome.groupsNotJoined)
             return try .uncached(created, status: .created, request, context)
@@ -158,8 +197,8 @@ struct SignOnResources: ClientFeature {
     private func connection(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let account: Account = try await access.accounts.caller(of: request).account
         let connection = Connection(
-            label: access.settings.label, connected: try await access.isConnected(account),
-            hasPassword: !account.password.isUnset)
+            label: access.settings.label, connected: try await access.ledgers.isConnected(account),
+            hasPassword: !account.password.isUnset, confirmsByPassword: access.settings.confirmsByPassword ? true : nil)
         return try .uncached(connection, request, context)
     }
 
@@ -168,23 +207,26 @@ struct SignOnResources: ClientFeature {
         let caller = try await access.accounts.caller(of: request, share: .device)
         let body = try await RequestBody.decode(NewConnection.self, request, context)
         guard let ticket = SignOnTicket(body.ticket) else { throw Denial.badTicket }
-        try await passwords.confirm(body.password, of: caller)
-        let old = try await access.tie(of: ticket, mustBeFresh: true)
-        let salt: [UInt8] = caller.account.password.salt
-        if try await !isTied(old, to: caller.name) {
-            try await access.replace(
-                old, with: .init(user: caller.name.text, salt: Data(salt), heldUntil: 0), of: ticket)
+        try await passwords.allow([.connectSignOn], to: caller, password: body.password)
+        let visit: SignOnVisit = try await access.visit(of: ticket, mustBeFresh: true)
+        let salt: Data = Data(caller.account.password.salt)
+        if try await ownAccount(of: visit, named: caller.name) == nil {
+            try await access.requireNoAccount(of: ticket.person, except: caller.name)
         }
-        try await access.noteConnection(of: caller.name, salt: salt)
+        try await access.replace(visit.tie, with: .init(user: caller.name.text, salt: salt, heldUntil: 0), of: ticket)
+        try await access.note(visit, at: caller.account, salt: salt)
+        if let mark = caller.account.tokenMark(of: caller.device) {
+            try await access.ledgers.update(of: caller.account) { $0.addLogin(tokenMark: mark, by: visit, to: $1) }
+        }
         return Response(status: .noContent)
     }
 
-    /// Throws if the person has another account, or is about to get one.
-    private func isTied(_ tie: SignOnIdentity.Tie?, to name: UserName) async throws(Denial) -> Bool {
-        let hasAccount: Bool = try await access.account(of: tie) != nil
-        guard let tie, tie.user != name.text else { return hasAccount }
-        if hasAccount { throw .alreadyConnected }
+    /// Throws if the person has an account with another name, or is about to get one.
+    private func ownAccount(of visit: SignOnVisit, named name: UserName) async throws(Denial) -> Account? {
+        let account: Account? = try await access.account(of: visit.tie, person: visit.key)
+        guard let tie = visit.tie, tie.user != name.text else { return account }
+        if account != nil { throw .alreadyConnected(to: tie.user) }
         if tie.heldUntil > WallClock.seconds { throw .changedMeanwhile }
-        return false
+        return nil
     }
 }

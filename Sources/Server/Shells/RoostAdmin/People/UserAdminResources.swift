@@ -55,6 +55,7 @@ struct UserAdminResources: AdminFeature {
         var answer = UserAnswer(account, people, owners: try await control.place(of: Address(name)))
         let keys: PublishedKeys? = try await KeyAccess(registers: registers).keys(of: name)
         if account.isPerson { answer.recoveryCode = keys?.recoveryCode.map { $0.isEndedCode ? "ended" : "active" } }
+        answer.signOns = try await SignOnLedgers(AccountAccess(registers: registers)).holders(of: account)
         let own: Region? = await control.record()?.region
         answer.region = (try await control.foreignHome(of: Address(name)) ?? own)?.name
         return answer

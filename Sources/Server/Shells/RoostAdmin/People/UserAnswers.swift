@@ -13,6 +13,8 @@ public struct UserAnswer: Codable, Equatable, Sendable {
         public var name: String
         /// When it was added, in milliseconds since 1970.
         public var addedAtMs: WallTime
+        /// `true` if its age or the provider has ended its login; otherwise absent.
+        public var hasEndedLogin: Bool?
     }
 
     /// The user's name.
@@ -39,6 +41,8 @@ public struct UserAnswer: Codable, Equatable, Sendable {
     public var recoveryCode: String?
     /// `true` from `roost user take-back` until its link is used; otherwise absent.
     public var isTakenBack: Bool?
+    /// Whose it is at the provider of single sign-on.
+    public var signOns: [SignOnHolder]?
 
     init(_ account: Account, _ people: People, owners: [String]) {
         user = account.name.text
@@ -47,7 +51,9 @@ public struct UserAnswer: Codable, Equatable, Sendable {
         email = account.handle(.email)?.text
         mobile = account.handle(.mobile)?.text
         devices = account.devices.map {
-            Device(device: String($0.id), name: $0.name.text, addedAtMs: $0.addedAt)
+            Device(
+                device: String($0.id), name: $0.name.text, addedAtMs: $0.addedAt,
+                hasEndedLogin: $0.hasEndedLogin ? true : nil)
         }
         contacts = people.contacts.count
         blocked = people.blocked.count

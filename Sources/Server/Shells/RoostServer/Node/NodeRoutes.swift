@@ -45,7 +45,7 @@ struct NodeRoutes {
         let files = RegionalMedia(media, control: control)
         let signOn: SignOn? = try SignOn(settings, logger: logger)
         let reports = Counter(label: "roost_reports_total")
-        let others: [any ClientFeature] = [
+        var others: [any ClientFeature] = [
             HealthResources(health),
             CallResources(registers: registers, logins: try settings.relay.open()),
             ReportResources(registers: registers, limits: limits) { report in
@@ -53,6 +53,15 @@ struct NodeRoutes {
                 logger.notice("somebody has reported a message: see roost reports", metadata: ["id": "\(report.id)"])
             },
         ]
+        var expiry: [any Service] = []
+        if let signOn {
+            let logins: SignOnLogins = SignOnLogins(settings: signOn, accounts: admission.access)
+            others.append(BackChannelLogout(logins: logins, directory: accounts, logger: logger))
+            let age: Int = signOn.loginSeconds
+            if age > 0 {
+                expiry = [LoginExpiry(logins: logins, directory: accounts, control: control, loginSeconds: age)]
+            }
+        }
         clients = ResourceRouter.make(
             admission: admission, mailboxes: mailboxes, media: files, push: push, departures: departures,
             signOn: signOn, allowedOrigins: AllowedOrigins(settings.access.origins),
@@ -73,6 +82,6 @@ struct NodeRoutes {
             AccountRelay(mailboxes: mailboxes, control: control), FileBackupResources(control: control, media: media),
             ChangeRelay(control: control, losses: losses),
         ])
-        (admin, services) = (administration.router, administration.services + [meter])
+        (admin, services) = (administration.router, administration.services + expiry + [meter])
     }
 }

@@ -16,7 +16,8 @@ extension SignOn {
         guard let registration else {
             throw SettingsError.invalid("oidc-issuer", oidc.issuer, "it must begin with https://")
         }
-        let provider = OIDCProvider(client: OIDCClient(registration), nameClaim: oidc.nameClaim, logger: logger)
+        let provider = OIDCProvider(client: OIDCClient(registration), settings: oidc, logger: logger)
         self.init(provider: provider, label: oidc.label, isOnlyLogin: oidc.isOnlyLogin)
+        (fixesNames, confirmsByPassword, loginSeconds) = (oidc.fixesNames, oidc.confirmsByPassword, oidc.loginSeconds)
     }
 }

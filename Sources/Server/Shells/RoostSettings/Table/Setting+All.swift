@@ -115,6 +115,15 @@ extension Setting {
             "The claim that gives a new account its name."),
         Setting("oidc-only", \.oidc.isOnlyLogin, .truth, "Allow logins only through the provider."),
         Setting(
+            "oidc-fixed-names", \.oidc.fixesNames, .truth, needs: "oidc-issuer",
+            "A new account must take the name from --oidc-name-claim."),
+        Setting(
+            "oidc-confirm-by-password", \.oidc.confirmsByPassword, .truth, needs: "oidc-issuer",
+            "A new login at the provider does not stand for the current password."),
+        Setting(
+            "oidc-login-seconds", \.oidc.loginSeconds, .time(0...3650 * 86400, .seconds, zero: "unlimited"),
+            needs: "oidc-issuer", "After this time, such as 7d, a login needs the provider again; 0 for no limit."),
+        Setting(
             "device-idle-days", \.deviceIdleDays, .time(0...3650, .days, zero: "never"),
             "Remove a device that has not connected for this many days; 0 for never."),
         Setting(
