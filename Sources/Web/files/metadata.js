@@ -119,7 +119,8 @@ function keptOfSegment(marker, content) {
     switch (marker) {
         // The last two bytes give the size of a thumbnail.
         case markers.jfif:
-            return content.length >= 14 && holds(content, "JFIF\0") && join(content.subarray(0, 12), Uint8Array.of(0, 0));
+            if (content.length < 14) return false;
+            return holds(content, "JFIF\0") && join(content.subarray(0, 12), Uint8Array.of(0, 0));
         case markers.exif: {
             const exif = holds(content, exifHead) && orientationOnly(content);
             return exif && join(bytesOf(exifHead), exif);
@@ -172,7 +173,7 @@ function crc32(bytes) {
     return ~crc >>> 0;
 }
 
-/** @param {Uint8Array} bytes @returns {Uint8Array[]} */
+/** @param {Uint8Array} bytes @returns {Uint8Array[] | undefined} */
 function cleanWebp(bytes) {
     const view = viewOf(bytes);
     const parts = [bytesOf("WEBP")];
@@ -183,6 +184,7 @@ function cleanWebp(bytes) {
         const chunk = part(bytes, at, at + 8 + length + (length % 2));
         const exif = type === "EXIF" && orientationOnly(chunk.subarray(8, 8 + length));
         if (type === "VP8X") {
+            if (length === 0) return undefined;
             header = chunk.slice();
             header[8] &= ~(webpFlags.exif | webpFlags.xmp);
             parts.push(header);

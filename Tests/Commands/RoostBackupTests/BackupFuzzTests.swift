@@ -95,7 +95,11 @@ import Testing
     @Test func `a table is damaged if it claims a file that no node can store`() async throws {
         let (files, pack) = try await saved()
         // A row ends with the lengths of its file and of its segment.
-        let changed = try forged(pack, in: files) { Array($0.dropLast(2)) + varint(1 << 37) + Array($0.suffix(1)) }
+        func claiming(_ bytes: Int) throws -> Files {
+            try forged(pack, in: files) { Array($0.dropLast(2)) + varint(bytes) + Array($0.suffix(1)) }
+        }
+        try await MemoryCluster().fill(from: MemoryTarget(claiming(0)))
+        let changed = try claiming(1 << 37)
         let fault = try await #require(throws: UnusableFile.self) {
             try await MemoryCluster().fill(from: MemoryTarget(changed))
         }
@@ -115,7 +119,7 @@ import Testing
         let files = await target.files
         let names = files.keys.sorted()
         var isWhole: Set<Bool> = []
-        for number in TestSize.sample(0..<4200) {
+        for number in TestSize.sample(0..<4200).indices {
             let changed = MemoryTarget(
                 try forged(names[number % names.count], in: files) { Mutator.variant(number, of: [$0]) })
             do {

@@ -51,7 +51,7 @@ import Testing
         .peer: 57, .gossip: 60, .client: 79, .record: 64, .ring: 18, .register: 15, .segment: 27,
     ]
 
-    @Test(arguments: FuzzTarget.allCases.filter { FuzzTests.decodablePercent[$0] != nil })
+    @Test(arguments: FuzzTarget.allCases.filter { $0 != .account })
     func `the kept corpus passes, and still gets past the decoders`(target: FuzzTarget) throws {
         let inputs = try FuzzTests.packed(target)
         try #require(!inputs.isEmpty)

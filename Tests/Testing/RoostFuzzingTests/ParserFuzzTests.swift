@@ -40,10 +40,12 @@ import Testing
         let usual = sheet([["ada", "=Ada; \"É\", 'L", "ada@example.org", "+4915112345678"], ["bob", "Bob", "", ""]])
         let wide: [UInt8] = usual.utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
         let other = "sep=;\nlogin;password;surname;state\nada;\"long;secret\";\"A\nB\";active"
-        try fuzz([Array(usual.utf8), wide, Array(other.utf8)], count: 3500) { bytes in
+        func exported(_ bytes: [UInt8]) throws -> [UInt8]? {
             let users: [UserRow] = try UserSheet(bytes).rows.map(\.user)
             return Array(sheet(users.map { [$0.name, $0.displayName, $0.email ?? "", $0.mobile ?? ""] }).utf8)
         }
+        #expect(try exported(wide) == Array(usual.utf8))
+        try fuzz([Array(usual.utf8), wide, Array(other.utf8)], count: 3500, read: exported)
     }
 
     @Test(arguments: ["\u{301}x, y", "x, y\u{600}", "x\"\u{301}y", "\u{301}x", "x\u{D4E}"])

@@ -81,6 +81,7 @@ test("a photo keeps an orientation of the type LONG", async () => {
 
 test("a photo without pixels does not count as cleaned", async () => {
     for (const end of ["", "\xff\xd9"]) same(await cleaned(bytesOf(`\xff\xd8${jpeg("\xfe", "a")}${end}`)), undefined);
+    same(await cleaned(bytesOf(riff("RIFF", `WEBP${riff("VP8X", "")}`))), undefined);
 });
 
 const front = "\x1a\x45\xdf\xa3\x80\x18\x53\x80\x67\xff\x16\x54\xae\x6b\x80";

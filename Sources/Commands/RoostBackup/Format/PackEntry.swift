@@ -16,7 +16,7 @@ struct PackEntry: Sendable {
 
     static let bytesMax = 1 << 30
     static let nameBytesMax = 1024
-    /// The longest file that a node stores. It also limits the memory of ``pieces``.
+    /// The longest file that a node stores: `UploadTerms.lengthMax`. It also limits the memory of ``pieces``.
     static let fileBytesMax = 1 << 36
 
     let slot: Int

@@ -1,4 +1,3 @@
-import Foundation
 import RoostACME
 import RoostCore
 import RoostFuzzing
@@ -48,23 +47,6 @@ import Testing
             let text = String(decoding: Mutator.variant(number, of: [Array(Self.date.utf8), [0x39]]), as: UTF8.self)
             let seconds = ACMEAnswer(status: 503, fields: ["retry-after": text], body: []).retryAfterSeconds(now: 5)
             try #require((0...7 * 86400).contains(seconds ?? 0), "\(text)")
-        }
-    }
-
-    @Test func `no number in a stored record overflows`() throws {
-        var record = CertificateRecord()
-        CertificateRecordTests().order(&record, at: 1000)
-        CertificateRecordTests().order(&record, at: 6_000_000, failing: ACMEFailure("no"))
-        record.claim(order: "a", node: "n1", now: 7_000_000)
-        let text = String(decoding: try JSONEncoder().encode(record), as: UTF8.self)
-        #expect(try JSONDecoder().decode(CertificateRecord.self, from: Data(text.utf8)) == record)
-        for match in text.matches(of: /[:\[](\d+)/) {
-            for number in [Int.min, Int.max] {
-                let changed = Data("\(text[..<match.1.startIndex])\(number)\(text[match.1.endIndex...])".utf8)
-                try #require(throws: DecodingError.self) {
-                    try JSONDecoder().decode(CertificateRecord.self, from: changed)
-                }
-            }
         }
     }
 }

@@ -46,9 +46,13 @@ struct Authorization: Progressing {
 
 /// An error of the authority (section 6.7).
 struct Problem: Decodable {
+    struct Part: Decodable {
+        let detail: String?
+    }
+
     let type: String?
     let detail: String?
-    let subproblems: [Problem]?
+    let subproblems: [Part]?
 
     /// The type without its namespace.
     var name: String { String(type?.split(separator: ":").last ?? "error") }

@@ -11,10 +11,6 @@ public struct CertificateRecord: Codable, Equatable, Sendable {
         let at: Int
     }
 
-    private enum CodingKeys: CodingKey {
-        case account, certificate, failure, lease, isRequested, isUnwanted, arrivals
-    }
-
     /// The latest failed order.
     public struct Failure: Codable, Equatable, Sendable {
         /// When it failed.
@@ -39,8 +35,6 @@ public struct CertificateRecord: Codable, Equatable, Sendable {
     /// Let's Encrypt issues five a week for the same names. One is kept for an emergency.
     public static let certificatesPerWeek = 4
     private static let weekSeconds = 7 * 86400
-    /// Beyond the year 9999, the last that a certificate can name.
-    private static let numberMax: UInt = 1 << 40
     private static let leaseSeconds = 30
     /// A stored time that is further ahead comes from a wrong clock, and holds up no other node.
     private static let clockErrorSeconds = 3600
@@ -61,25 +55,6 @@ public struct CertificateRecord: Codable, Equatable, Sendable {
 
     /// Creates the record of a cluster that has never ordered.
     public init() {}
-
-    /// Decodes a stored record, and refuses numbers that could overflow.
-    public init(from decoder: any Decoder) throws {
-        let fields: KeyedDecodingContainer<CodingKeys> = try decoder.container(keyedBy: CodingKeys.self)
-        account = try fields.decodeIfPresent(SealedKey.self, forKey: .account)
-        certificate = try fields.decodeIfPresent(IssuedCertificate.self, forKey: .certificate)
-        failure = try fields.decodeIfPresent(Failure.self, forKey: .failure)
-        lease = try fields.decodeIfPresent(Lease.self, forKey: .lease)
-        isRequested = try fields.decode(Bool.self, forKey: .isRequested)
-        isUnwanted = try fields.decode(Bool.self, forKey: .isUnwanted)
-        arrivals = try fields.decode([Int].self, forKey: .arrivals)
-        let numbers: [Int?] = [
-            certificate?.startsAt, certificate?.expiresAt, lease?.at, failure?.at, failure?.count, failure?.retryAt,
-            failure?.barredUntil,
-        ]
-        for number: Int in numbers.compactMap(\.self) + arrivals where number.magnitude > Self.numberMax {
-            throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "\(number) is out of range"))
-        }
-    }
 
     /// The id of the order that holds the lease.
     public var order: String? { lease?.order }
