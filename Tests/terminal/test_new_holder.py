@@ -27,8 +27,9 @@ def stack():
 
 def expect_hold(chat: Chat, holder: Chat, text: str) -> None:
     chat.prints(WARNING)
-    chat.enter("/to bob", "a note")
-    chat.prints("✓ bob< a note")
+    holder.enter("/to bob", "I am new")
+    holder.prints("✓ bob< I am new")
+    assert f"✓ sam< {text}" not in chat.output.read_text()
     assert text not in holder.output.read_text()
     chat.trust("sam")
     holder.prints(text)

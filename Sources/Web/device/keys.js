@@ -74,6 +74,12 @@ async function takeKeys(state, user, answer) {
         return lackKeys(state, user);
     }
     state.link.failed.delete(user);
+    const { metAtMs = 0, releasedAtMs = 0 } = state.people.get(user) ?? {};
+    // The backlog may show that another device of this account has written to the former holder.
+    if (answer.releasedAtMs && metAtMs > releasedAtMs && state.link.isOnline && state.link.drainedAtMs === undefined) {
+        fetchLater(state, user);
+        return false;
+    }
     const fresh = [...entries].slice(known - from);
     // The field `identity` is only the server's word. An entry that is not base64 is refused below.
     const identity = known === 0 && fresh.length > 0 ? await hashOf(fresh[0]).catch(() => claimed) : claimed;

@@ -13,7 +13,8 @@ export async function forBackup(state) {
     const lists = groupKeysForNewDevice(state).filter(({ keys }) => keys.length === 0);
     const accepted = state.people.entries.flatMap(([name, { isAccepted }]) => (isAccepted ? name : [])).sort();
     const contents = [...verifiedMarks(state), ...lostIdentities(state), ...lists];
-    return { own: state.own, chain: await state.chain(state.user), contents, accepted, knownCode: state.self.knownCode };
+    const { knownCode } = state.self;
+    return { own: state.own, chain: await state.chain(state.user), contents, accepted, knownCode };
 }
 
 /**

@@ -58,13 +58,15 @@ export function trustOf({ user, self, contacts, people, groups, drafts, link }) 
     }
     const listed = [...(contacts.get(user)?.chain.devices.keys() ?? [])].map(String);
     const [devices, code] = [listed.filter((id) => !isRecoveryCode(id)), listed.find(isRecoveryCode)];
-    const recovery = code && { code, isCodeNew: self.newDevices.includes(code), isCodeUnknown: self.knownCode !== code };
+    const recovery = code
+        && { code, isCodeNew: self.newDevices.includes(code), isCodeUnknown: self.knownCode !== code };
     const newDevices = self.newDevices.filter((device) => devices.includes(device));
     const { standing, clockMs, lostMs, isRestoreNew, lostSinceMs } = self;
     const restore = (lostMs ?? self.restores)
         && { lostMs, isRestoreNew, lostSinceMs, repairs: groups.all.filter(({ repair }) => repair).length };
     /** @type {Trust["waiting"]} */
-    const waiting = [...held.keys()].map((name) => [name, waitingKeys(people.get(name)), people.get(name)?.releasedAtMs]);
+    const waiting = [...held.keys()]
+        .map((name) => [name, waitingKeys(people.get(name)), people.get(name)?.releasedAtMs]);
     return {
         standing, devices, newDevices, verified, held, strangers, unconfirmed, clockMs, ...restore, ...recovery,
         ...(held.size > 0 && { waiting }),

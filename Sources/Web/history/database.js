@@ -118,13 +118,15 @@ export class Database {
         return `${own?.device}` === this.#device ? trust : undefined;
     }
 
-    /** After a logout, only the verified marks and the lasting messages stay: no timer would end the others. */
+    /** After a logout, only who was verified or met, and the lasting messages stay: no timer would end the others. */
     retire() {
         return this.change(async (changes, transaction) => {
             const records = transaction.objectStore("records");
             for (const key of await result(records.getAllKeys())) {
-                const { verified } = `${key}`.startsWith("person ") && (await result(records.get(key)));
+                const person = `${key}`.startsWith("person ") && (await result(records.get(key)));
+                const { verified, isAccepted, metAtMs } = person;
                 if (verified) records.put({ verified }, key);
+                else if (isAccepted) records.put({ metAtMs: metAtMs || 1 }, key);
                 else records.delete(key);
             }
             records.put({ upTo: await changes.own.retire() }, "kept");

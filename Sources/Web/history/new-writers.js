@@ -41,10 +41,16 @@ export const setWriters = (database, name, writers) => database.change(async ({ 
 async function reviewLifetime(store, chat, entries) {
     let last = { lifetimeS: 0, lifetimeAtMs: 0 };
     let isWrong = false;
+    /** @type {Map<string, number>} */
+    const adminUntil = new Map();
+    for (const { event, atMs } of entries) {
+        if (event?.event === "handedOver") adminUntil.set(event.by, atMs);
+        if (event?.event === "demoted") for (const member of event.members ?? []) adminUntil.set(member, atMs);
+    }
     for (const entry of entries) {
         const isChange = entry.event?.event === "lifetime";
         if (!isChange && (chat.lifetimeAtMs || !entry.lifetimeS)) continue;
-        isWrong = isBarred(chat.writers, entry.author, entry.atMs);
+        isWrong = isBarred(chat.writers, entry.author, entry.atMs) && entry.atMs > (adminUntil.get(entry.author) ?? 0);
         const { lifetimeS } = isChange ? entry.event : entry;
         if (!isWrong) last = { lifetimeS, lifetimeAtMs: isChange ? entry.atMs : 0 };
         else if (isChange) await store.remove(entry);

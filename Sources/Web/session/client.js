@@ -55,7 +55,8 @@ export async function openClient(options) {
             if (current?.user === user && current.token !== token) {
                 throw new Error("its login has ended");
             }
-            return lead({ account: { user, device, token }, database, api, node, share, term, socket, restores, files });
+            const account = { user, device, token };
+            return lead({ account, database, api, node, share, term, socket, restores, files });
         },
     });
     api.onChange = (method, path) => tabs.send({ hasChanged: true, method, path });

@@ -101,7 +101,8 @@ export async function lead({ account, database, api, node, share, term, socket, 
             }
             if ("forget" in task && task.release) {
                 const id = task.release;
-                transfer(async () => (await requests()).releaseFile(api, database, account, id).then(() => finish(key)));
+                transfer(async () => (await requests()).releaseFile(api, database, account, id)
+                    .then(() => finish(key)));
                 continue;
             }
             if ("forget" in task) forget(state, task.forget);

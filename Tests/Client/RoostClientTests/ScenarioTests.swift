@@ -151,6 +151,10 @@ private final class ScenarioDevice {
                 Writers(admins: [rest[0]], sinceMs: Int64(time(rest[1]).milliseconds)), of: chat)
         case "react": try history.receive(.reaction(id(rest[1]), rest[2]), hash: .random(), arrival(chat, rest[0], "0"))
         case "edit": try history.receive(.edit(id(rest[1]), rest[2]), hash: .random(), arrival(chat, rest[0], "0"))
+        case "demoted":
+            let json = #"{"event":"demoted","by":"bob","version":2,"members":["\#(rest[0])"]}"#
+            let change = try JSONDecoder().decode(RoostClient.GroupChange.self, from: Data(json.utf8))
+            try history.receive(entry: .groupChanged(change), arrival(chat, "bob", "0"))
         case "wait": break
         default: Issue.record("unknown event \(event)")
         }

@@ -200,8 +200,6 @@ def test_a_group_in_which_only_admins_write(world):
     tom.say("/vote 2")
     jonas.click("[data-vote]", "Farm")
     tom.see("2. Farm (2)")
-    for command in "/disappear 5s", "/react go home":
-        tom.say(command)
     client = "document.querySelector('.app').home.client"
     send = f"(to) => {client}.send({{ to, body: {{ text: 'Psst' }} }}).catch((error) => error.code)"
     same(jonas.page.evaluate(send, group), "NOT_AN_ADMIN")

@@ -32,7 +32,8 @@ const meetings = {
     "a waiting message": (state) => compose(state, "erin", { type: "text", text: "payslip" }),
     "a backup": (state) =>
         takeRecovery(state, { identity: new Uint8Array(32), contents: [], accepted: ["erin"], witnesses: [] }),
-    "the first stored format": async (state) => state.people.set("erin", await load("../released/records/browser-holder")),
+    "the first stored format": async (state) =>
+        state.people.set("erin", await load("../released/records/browser-holder")),
 };
 for (const [name, meet] of Object.entries(meetings)) {
     test(`identities: a new holder waits once, if the former one is known from ${name}`, async () => {

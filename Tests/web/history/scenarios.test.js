@@ -154,6 +154,7 @@ class ScenarioDevice {
             case "admins":
                 await setWriters(this.database, chat, { admins: [a], sinceMs: timeOf(b) });
                 return [];
+            case "demoted": return this.arrival(chat, "bob", "m0", { type: "event", event: { event, members: [a] } });
             case "react":
             case "edit": {
                 const about = new Uint8Array(16).fill(numberOf(b));

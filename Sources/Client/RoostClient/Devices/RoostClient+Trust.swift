@@ -47,6 +47,11 @@ extension RoostClient {
         UserName(user).flatMap { machine?.encryption.hasGoneBack($0) } ?? false
     }
 
+    /// Whether messages wait because the name was given out again. They may be meant for its former holder.
+    public func hasNewHolder(_ user: String) -> Bool {
+        UserName(user).flatMap { machine?.encryption.hasNewHolder($0) } ?? false
+    }
+
     /// The description of a notice, with the reason if the server has gone back to another identity or other devices.
     public func explanation(of notice: Notice) -> String { TrustQuestions.explain(notice, machine?.encryption) }
 

@@ -92,8 +92,16 @@ package struct WriterRule {
             SELECT id, author, time, lifetime FROM message WHERE conversation = ? AND (text ISNULL OR lifetime > 0)
             ORDER BY time, id
             """
-        for row in try history.rows(sql, [group]) {
-            let isBarred: Bool = writers.bar(row[1], at: row[2])
+        let rows: [Row] = try history.rows(sql, [group])
+        var adminUntil: [String: Int64] = [:]
+        for row in rows {
+            guard let line = try history.message(row[0]), case .groupChanged(let change) = line.body else { continue }
+            if change.event == .handedOver { adminUntil[change.by] = row[2] as Int64 }
+            for member in change.members ?? [] where change.event == .demoted { adminUntil[member] = row[2] as Int64 }
+        }
+        for row in rows {
+            let (author, time): (String, Int64) = (row[1], row[2])
+            let isBarred: Bool = writers.bar(author, at: time) && time > adminUntil[author, default: 0]
             if let line = try history.message(row[0]), case .lifetimeChanged(let seconds) = line.body {
                 isWrong = isBarred || line.status == .failed
                 if !isWrong { last = (seconds, row[2]) }

@@ -137,9 +137,8 @@ extension ChatSession {
             }
         }
         note(text)
-        let warning: [String] = await client.warningOfNewHolder(after: notice)
-        for line in warning { note(line) }
-        if !warning.isEmpty, let user = notice.awaitsTrust {
+        for line in await client.warningOfNewHolder(after: notice) { note(line) }
+        if let user = notice.awaitsTrust, await client.hasNewHolder(user) {
             advice = "/delete the waiting messages that were meant for somebody else. To go on: /trust \(user)"
         }
         if let user = notice.awaitsTrust, await client.hasGoneBack(user) {

@@ -5,7 +5,7 @@ import { pathTo, route } from "../../wording/route.js";
 import { lastSeen, list, span } from "../../wording/words.js";
 import { callButtons } from "../calls/calls.js";
 import { agreeToErase } from "../details/chat-removal.js";
-import { compareSafetyNumber, drawHold, holdOf } from "../details/safety.js";
+import { compareSafetyNumber, drawHold, drawNewHolder, holdOf, newHolderIn } from "../details/safety.js";
 import { isGroup } from "../home/home.js";
 import { preview, typingSentence } from "../home/sentences.js";
 import { uploadsOf } from "../home/uploads.js";
@@ -238,12 +238,14 @@ export class Room extends Pane {
     }
 
     #drawHold() {
-        const reason = barrierSentence(this.home, this.name) + holdOf(this.home, this.name);
+        const member = newHolderIn(this.home, this.name) ?? "";
+        const reason = barrierSentence(this.home, this.name) + holdOf(this.home, this.name) + member;
         if (reason === this.#hold.dataset.reason) return;
         this.#hold.dataset.reason = reason;
         const hold = this.home.reaches(this.name) && drawHold(this.home, this.name);
         refill(this.#hold, [hold || drawBarrier(this.home, this.name)]);
         this.composer?.element.toggleAttribute("hidden", this.#hold.hasChildNodes());
+        if (member) this.#hold.prepend(drawNewHolder(this.home, member));
     }
 
     #drawHead() {

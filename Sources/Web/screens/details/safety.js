@@ -61,26 +61,34 @@ export async function compareSafetyNumber(home, user) {
             button(t("They are the same"), () => answer(true), "btn main")));
 }
 
-/** @param {Home} home @param {string} chat A group leaves such a member out, so it asks too. */
-const newHolderIn = (home, chat) =>
+/** @param {Home} home @param {string} chat A group leaves such a member out, so it warns. */
+export const newHolderIn = (home, chat) =>
     home.membersOf(chat).find(({ user }) => home.client.trust.held.get(user) === "newHolder")?.user;
 
 /** @param {Home} home @param {string} chat */
-export function holdOf(home, chat) {
-    const member = newHolderIn(home, chat);
-    if (member) return `newHolder ${member}`;
-    return home.known.get(chat)?.hasNewHolder ? "newHolder" : home.client.trust.held.get(chat) ?? "";
-}
+export const holdOf = (home, chat) =>
+    (home.known.get(chat)?.hasNewHolder ? "newHolder" : home.client.trust.held.get(chat) ?? "");
+
+/** @param {Home} home @param {string} user @returns {number} */
+const releaseOf = (home, user) =>
+    home.client.trust.waiting?.find(([name]) => name === user)?.[2] || home.known.get(user)?.releasedAtMs;
+
+/** @param {Home} home @param {string} member The person decides in that chat, where the waiting messages show. */
+export const drawNewHolder = (home, member) => make("div", { class: "ask barrier" },
+    make("span", { role: "status" }, t("The name {name} was given out again on {date}. This may be another person",
+        { name: member, date: fullDate(releaseOf(home, member)) })),
+    make("a", { class: "btn", href: pathTo("chat", member) }, home.titleOf(member)));
 
 /** @param {Home} home @param {string} user The page may have heard of the release before the device. */
 async function agreeToHolder(home, user) {
     // This fetches the keys. If it fails, the device asks when it has them.
     if (!waitingIn(home, user)) await home.client.safetyNumber(user).catch(() => {});
+    const releasedAtMs = releaseOf(home, user);
     if (home.client.trust.held.get(user) === "newHolder") {
         if (!asked.get(user)) asked.set(user, waitingIn(home, user));
         await agreeAsAsked(home, user);
     }
-    home.learn(user, { ...home.known.get(user), hasNewHolder: false });
+    home.learn(user, { ...home.known.get(user), releasedAtMs, hasNewHolder: false });
 }
 
 /**
@@ -91,12 +99,8 @@ async function agreeToHolder(home, user) {
  * @returns {HTMLElement | undefined}
  */
 export function drawHold(home, chat) {
-    const member = newHolderIn(home, chat);
-    if (member) return drawHold(home, member);
     const name = home.titleOf(chat);
     const hold = holdOf(home, chat);
-    const releasedAtMs = home.client.trust.waiting?.find(([user]) => user === chat)?.[2]
-        || home.known.get(chat)?.releasedAtMs;
     const isAboutKeys = hold === "newHolder" ? waitingIn(home, chat) : !["", "noKeys"].includes(hold);
     if (isAboutKeys && !asked.has(chat)) asked.set(chat, waitingIn(home, chat));
     const agree = () => (hold === "newHolder" ? agreeToHolder : agreeAsAsked)(home, chat);
@@ -107,7 +111,7 @@ export function drawHold(home, chat) {
     switch (hold) {
         case "newHolder":
             return question(t("This may be another person"), t("The account {name} was deleted, and its name was given "
-                + "out again on {date}.", { name: chat, date: fullDate(releasedAtMs) }));
+                + "out again on {date}.", { name: chat, date: fullDate(releaseOf(home, chat)) }));
         case "newIdentity":
             return question(t("Is this still {name}?", { name }),
                 t("Your safety number has changed. That "
