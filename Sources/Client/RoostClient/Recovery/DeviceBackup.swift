@@ -12,6 +12,8 @@ public struct DeviceBackup: Identifiable, Equatable, Sendable {
     public let needsEarlierCode: Bool
 
     static func all(of client: RoostClient) async throws(RoostClient.Failure) -> [DeviceBackup] {
+        // This waits for the connection, which tells the client if its login has ended.
+        try await client.refreshKeys(of: client.ownDevice().user)
         let devices: [RoostClient.Device] = try await client.devices().filter { $0.isLinked && $0.addedAt != nil }
         let chain: DeviceChain = try await client.ownChain()
         let all: [DeviceBackup] = try await client.backupListing().backups.compactMap { listed in
