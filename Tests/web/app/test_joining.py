@@ -213,7 +213,6 @@ def test_a_browser_keeps_its_keys_and_messages_when_its_login_ends(world, monkey
     ines.open_chat("kai")
     kai.open_chat("ines")
     ines.tell(kai, "Before")
-    kai.push("Accept")
     with monkeypatch.context() as patch:
         patch.setenv("ROOST_OIDC_LOGIN_SECONDS", "1")
         world.nodes[0].kill()
