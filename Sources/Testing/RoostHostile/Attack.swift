@@ -45,6 +45,8 @@ struct Attack: Sendable {
         Attack("own profile") { await $0.rewriteProfile() },
         Attack("endless devices") { await $0.linkDevices() },
         Attack("unread messages and message status") { await $0.askForStates() },
+        Attack("tiny files") { await $0.uploadTinyFiles() },
+        Attack("every route with a token") { await $0.tryEveryRoute() },
     ]
 
     /// Attacks without an account.
@@ -65,5 +67,6 @@ struct Attack: Sendable {
         Attack("operators' paths") { await $0.tryOperatorsPaths() },
         Attack("random bytes") { await $0.sendRandomBytes() },
         Attack("metrics and health") { await $0.askForMetrics() },
+        Attack("every route without a token") { await $0.tryEveryRoute() },
     ]
 }

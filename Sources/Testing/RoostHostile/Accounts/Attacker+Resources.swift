@@ -6,7 +6,7 @@ extension Attacker {
     private struct Made: Decodable { let group: String }
 
     /// Creates a group and returns its address, if the node allowed it.
-    private func makeGroup(of members: [String]) async -> String? {
+    func makeGroup(of members: [String]) async -> String? {
         let names = members.map { "\"\($0)\"" }.joined(separator: ",")
         guard let answer = await ask("POST", "/v1/groups", #"{"name":"win a prize","members":[\#(names)]}"#)
         else { return nil }
@@ -40,7 +40,7 @@ extension Attacker {
         await flood(batch: 1) { number in Frames.send(to: group, stream: stream, n: number, body: body) }
     }
 
-    private var madeUpGroup: String {
+    var madeUpGroup: String {
         let digits = String(random.next(), radix: 16)
         return "~" + String(repeating: "0", count: 16 - digits.count) + digits
     }
