@@ -1,0 +1,67 @@
+"""A thief with one proof locks the owner out. An operator takes the account back, and the owner uses the code."""
+
+from operators.restoring.case import admin
+
+from ..access_checks import succeeds
+from ..device import Device
+from ..model import password
+from ..step import Declined
+from .devices import MakeCode, ResetPassword, TakeBack, UseCode, has_code, lose_all
+from .restoring import require
+
+STOLEN, RULE = "stolen horse", "a thief keeps nothing"
+
+
+class StealPassword(UseCode):
+    weight = 2
+
+    def allowed(self, model):
+        return model.is_present(self.name) and has_code(model, self.name) and model.holder(self.name).saved
+
+    def set_password(self, world, account):
+        """Returns the linked device that the thief then has, if any."""
+        body = {"password": account.password, "newPassword": STOLEN, "removeDevices": True}
+        world.route(world.home(self.name), "PUT /v1/me/password", body, world.log_in(self.name)).ok()
+
+    def perform(self, world):
+        require(world, "user", "take-back")
+        if any(admin(site.node, "upgrade")["clusterVersion"] < 10 for site in world.serving()):
+            raise Declined
+        account, home = world.model.holder(self.name), world.home(self.name)
+        lose_all(world, self.name)
+        thief = self.set_password(world, account)
+        login = {"name": self.name, "password": STOLEN}
+        token = world.route(home, "POST /v1/sessions", login).ok().json()["token"]
+
+        ResetPassword.perform(TakeBack(self.name), world)
+        late, code = Device(world, self.name, f"late{world.model.now}"), world.result(account, "code")
+        for region, site in world.sites.items():
+            if world.model.serves(region):
+                answers = world.route(site, "POST /v1/sessions", login), world.route(site, "GET /v1/me", token=token)
+                said = late.run(region, "recovery", "use", "--password", STOLEN, input=code, code=None).stderr
+                is_out = all(answer.status == 401 for answer in answers) and "taken the account back" in said
+                world.expect(is_out, RULE, f"that of {self.name}, in {region}: {said}")
+        if thief:
+            world.expect(not succeeds(thief.run(account.home, "recovery", "status", code=None)), RULE, thief.name)
+        super().perform(world)
+        now = world.model.now
+        world.saved_chats[now] = world.saved_chats[account.saved]
+        world.keep(world.devices[now].run(account.home, "recovery", "new", "--password", password(now)).stdout)
+
+    def note(self, model):
+        super().note(model)
+        MakeCode(self.name).note(model)
+
+
+class StealDevice(StealPassword):
+    def set_password(self, world, account):
+        world.device(self.name).run(account.home, "recovery", "password", "--password", STOLEN)
+        return world.device(self.name)
+
+
+class StealCode(StealPassword):
+    def set_password(self, world, account):
+        words = "recovery", "use", "--password", STOLEN, "--remove-others"
+        thief = Device(world, self.name, f"thief{world.model.now}")
+        thief.run(account.home, *words, input=world.result(account, "code"))
+        return thief
