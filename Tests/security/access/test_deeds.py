@@ -6,7 +6,7 @@ import pytest
 
 from harness import build
 
-from .holders import NEW, PASSWORD, REMOVE, SIGNED, Account
+from .holders import NEW, PASSWORD, REMOVE, SIGNED, Account, Keys
 
 pytestmark = pytest.mark.needs("openssl")
 SECTION = (build.ROOT / "Sources/Docs/Run/Security.md").read_text().split("## What each proof may do")[1]
@@ -48,7 +48,18 @@ def test_an_ended_proof_does_nothing(site, proof, end):
 def test_a_device_that_is_logged_out_but_still_in_the_chain_does_nothing(site):
     account = Account(site)
     account.operate(f"devices/{account.laptop.id}/log-out")
-    assert possible(account.holders["linked device"].also(device=account.login)) == []
+    holder = account.holders["linked device"].also(device=account.login)
+    assert possible(holder) == [] and not holder.also(secret=PASSWORD).append((REMOVE, account.code))
+
+
+@pytest.mark.parametrize("proof", [proof for proof in TABLE if proof != "operator"])
+def test_only_the_code_adds_something_to_a_login_from_after_a_take_back(site, proof):
+    account = Account(site)
+    account.take_back()
+    account.login = Keys(site.log_in(account.name, NEW))
+    holder = account.holders[proof].also(device=account.login)
+    found = [deed for deed in DEEDS[:4] if does(holder, deed)]
+    assert found == ["link a device"] * (proof == "recovery code")
 
 
 @pytest.mark.parametrize("deed", DEEDS[-3:])

@@ -87,6 +87,13 @@ def test_each_route_has_a_row(site):
     assert sorted(set(ROWS) - found) == [], "these are no routes"
 
 
+def test_the_hostile_clients_know_each_route():
+    source = (build.ROOT / "Sources/Testing/RoostHostile/Attacker+Routes.swift").read_text()
+    listed = re.findall(r'"(/\S*) ([A-Z ]+)"', source)
+    known = {("client", path, method) for path, methods in listed for method in methods.split()}
+    assert known == {route for route in ROWS if route[0] == "client"}
+
+
 def test_each_route_admits_whom_its_row_names(site):
     held, wrong = tokens(site), []
     # Two routes end the caller's login.
@@ -112,6 +119,7 @@ def test_a_websocket_admits_only_a_login(site):
 def test_a_slow_request_does_not_outlast_a_login_to_the_dashboard(site):
     node, body = site.nodes[0], json.dumps({"user": Account(site).name, "action": "delete"}).encode()
     slow = begin(node, "admin", "/admin/v1/user", "POST", dashboard(node, "slow"), body[:1], len(body))
+    admin(node, "status")
     assert admin(node, "dashboard/log-out", {"name": "slow"})["ended"] == 1
     slow.send(body[1:])
     assert not is_admitted(slow)
@@ -122,7 +130,7 @@ def test_refusals_and_exports_are_recorded_and_a_reader_cannot_flood_the_record(
     assert not is_admitted(begin(node, "admin", "/admin/v1/join-tokens", "POST", dashboard(node, "anna")))
     reader = admin(node, "read-token", {})["token"]
     assert not any(is_admitted(begin(node, "admin", "/admin/v1/user", "POST", reader)) for _ in range(50))
-    admin(node, "users")
+    admin(node, "users?cursor=1")
     entries = [(each.get("by"), each["request"], each["status"]) for each in admin(node, "audit")["entries"]]
     assert {("anna", "POST /admin/v1/join-tokens", 403), (None, "GET /admin/v1/users", 200)} <= set(entries)
     assert entries.count((None, "POST /admin/v1/user", 403)) == 29

@@ -57,7 +57,6 @@ package struct DeliveryCheck: Checker {
             author: sender.user, to: people[stream.to].user, key: sender.streamKey, number: message.number)
         let hasExpired =
             message.content == .expired && expiry.mayHaveExpired(from: sibling, to: stream.to, number: message.number)
-            || header.kind == .expired && header.origin == origin && hasMissed(message, on: device)
         guard message.number <= stream.written,
             hasExpired
                 || header.origin == origin

@@ -117,15 +117,9 @@ import Testing
         #expect(bob.history.contains(.missed(in: message.from, count: 2)) && bob.shown == [.text("c")])
     }
 
-    @Test(arguments: [true, false]) mutating func `the end of a gap is missed, and cannot be read`(isCopy: Bool) throws
-    {
-        let (own, other) = (try #require(Address("bob")), try #require(Address("alice")))
-        let origin = MessageOrigin(author: own, to: other, key: StreamKey(device: 9, stream: 1), number: 1)
-        let content = MessageContent(MessageHeader(kind: .expired, origin: isCopy ? origin : nil), body: [])
-        let key = isCopy ? .copy(of: 9, to: other, stream: 1) : origin.key
-        let count = bob.history.count
-        bob.receive(
-            .message(.init(from: isCopy ? own : other, key: key, number: 1, content: content, lostFrom: 1, sentAt: 1)))
+    @Test mutating func `the end of a gap is missed, and cannot be read`() throws {
+        let (other, key, count) = (try #require(Address("alice")), StreamKey(device: 9, stream: 1), bob.history.count)
+        bob.receive(.message(.init(from: other, key: key, number: 1, content: .expired, lostFrom: 1, sentAt: 1)))
         #expect(Array(bob.history.dropFirst(count)) == [.missed(in: other, count: 1)])
     }
 

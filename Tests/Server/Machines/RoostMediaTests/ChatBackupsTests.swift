@@ -21,6 +21,13 @@ struct ChatBackupsTests {
         #expect(all.bytes == 1024 && all.contains(file(0)))
     }
 
+    @Test func aProtectedBackupForAnEarlierCodeStaysWhileThereIsRoom() throws {
+        var all = try ChatBackups(stored: [])
+        all.select(1, code: 19, listed: [1, 2])
+        all.select(2, code: 20, listed: [2], keepsOthers: true)
+        #expect(all.backups.map(\.device) == [1, 2])
+    }
+
     @Test func aProtectedBackupGivesWayToNoOther() throws {
         var all = try ChatBackups(stored: [])
         let devices: [DeviceID] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 8]

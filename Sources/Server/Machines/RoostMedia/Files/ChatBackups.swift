@@ -47,14 +47,17 @@ public struct ChatBackups: Equatable, Sendable {
     private static func short(_ id: [UInt8]) -> [UInt8] { Array(id.prefix(shortIDBytes)) }
 
     /// Makes the backup of a device the last one, which the other changes concern. That of a device which is no longer
-    /// `listed` goes if its code was replaced, or if its place is needed. With `keepsOthers` none gives up its place,
-    /// and the result says whether there was one.
+    /// `listed` goes if its code was replaced, or if its place is needed. With `keepsOthers` it takes both, and the
+    /// result says whether there was a place.
     @discardableResult
     public mutating func select(_ device: DeviceID, code: DeviceID, listed: [DeviceID], keepsOthers: Bool = false)
         -> Bool
     {
         let own: Backup = backups.first { $0.device == device } ?? Backup(device: device, code: code)
-        backups.removeAll { $0.device == device || $0.code != code && !listed.contains($0.device) }
+        backups.removeAll { $0.device == device }
+        if !keepsOthers || backups.count >= ChatBackups.backupsMax {
+            backups.removeAll { $0.code != code && !listed.contains($0.device) }
+        }
         if backups.count >= ChatBackups.backupsMax {
             if keepsOthers { return false }
             backups.remove(at: backups.firstIndex { !listed.contains($0.device) } ?? 0)

@@ -21,8 +21,8 @@ enum Proof: Sendable {
 enum Deed: Sendable {
     /// To answer a new device's request for a link, or to save a backup of chats.
     case actAsLinkedDevice
-    /// To sign a device or a code into the chain. The login is that of the signer.
-    case addToChain
+    /// To sign an entry of the chain. The login is that of the signer.
+    case signEntry
     /// To remove another linked device, or to end its pushes.
     case endDevice
     case setPassword
@@ -44,7 +44,7 @@ enum Deed: Sendable {
     private var ways: [Set<Proof>] {
         switch self {
         case .actAsLinkedDevice: [[.login, .linkedDevice]]
-        case .addToChain: [[.login, .linkedDevice], [.code], [.endedCode], [.restore]]
+        case .signEntry: [[.login, .linkedDevice], [.code], [.endedCode], [.restore]]
         case .endDevice: [[.login, .password], [.login, .code], [.login, .endedCode], [.login, .restore]]
         case .setPassword: [[.login, .password], [.login, .linkedDevice], [.code]]
         case .makeCode, .endCode: [[.login, .password], [.login, .restore]]

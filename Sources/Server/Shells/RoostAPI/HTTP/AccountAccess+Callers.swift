@@ -37,7 +37,7 @@ extension AccountAccess {
     /// The caller with its present account. Slow work, such as a password's hash, can outlast a login.
     func renewed(_ caller: Caller) async throws(Denial) -> Caller {
         guard let account = try await account(named: caller.name),
-            account.devices.contains(where: { $0.id == caller.device })
+            account.tokenMark(of: caller.device) == caller.account.tokenMark(of: caller.device)
         else { throw .unauthenticated }
         return Caller(account: account, device: caller.device)
     }

@@ -149,11 +149,13 @@ struct KeyResources: ClientFeature {
         }
         // A device that was logged out stays in the chain until another one removes it. A linked one may pass its
         // entries on, because it could sign them itself.
-        for entry in entries where entry.change != .remove && (stored ?? next).device(caller.device) == nil {
+        for entry in entries where stored != next && (stored ?? next).device(caller.device) == nil {
             var proofs: Set<Proof> = [(stored ?? next).proof(of: entry.signer)]
-            if isLoggedIn(entry.signer) { proofs.insert(.login) }
+            if caller.account.devices.contains(where: { $0.id == entry.signer && !$0.hasEndedLogin }) {
+                proofs.insert(.login)
+            }
             if mayBeLost { proofs.insert(.restore) }
-            guard Deed.addToChain.verdict(on: proofs) == .allowed else {
+            guard Deed.signEntry.verdict(on: proofs) == .allowed else {
                 throw .badKeys("the device that has signed an entry is logged out: use another one")
             }
         }

@@ -30,7 +30,6 @@ struct SignedPasswords: ClientFeature {
         guard let name = UserName(body.name), let id = DeviceID(body.device) else {
             throw Denial.wrongCredentials
         }
-        let client: LimitKey = .address(context.clientAddress.limitKey)
         guard let published = try await keys.keys(of: name), let signer = published.device(id),
             let account = try await access.account(named: name), account.isPerson
         else {
@@ -60,6 +59,7 @@ struct SignedPasswords: ClientFeature {
             throw Denial.wrongCredentials
         }
         guard account.state == .active else { throw Denial.accountDisabled }
+        let client: LimitKey = .device(name, id)
         guard Deed.setPassword.verdict(on: proofs) == .allowed else {
             // Clients come here with an ended code before they open the backups. The owner has the present password.
             do throws(Denial) {

@@ -4,6 +4,7 @@ import Hummingbird
 import NIOCore
 import RoostAPI
 import RoostCore
+import RoostServerCore
 import RoostTransport
 import Synchronization
 
@@ -19,6 +20,7 @@ final class AdminResponder: HTTPResponder {
     let encryption: OptionalTLS
     private let operators: AdminGuard
     private let resources = Mutex<RouterResponder<ResourceContext>?>(nil)
+    private let exports = Mutex<RateTable>(RateTable(Rate(burst: 1, interval: .seconds(60)), rowCountLog2: 2))
 
     init(_ operators: AdminGuard, audit: AuditTrail, door: DashboardDoor, readToken: ReadToken, encryption: OptionalTLS)
     {
@@ -76,7 +78,7 @@ final class AdminResponder: HTTPResponder {
     private func record(
         _ request: Request, of caller: AdminCaller, as name: String?, _ context: ResourceContext
     ) async throws -> Response {
-        guard AuditEntry.isDue(for: request.head) || Self.beginsExport(request), resources.withLock({ $0 != nil })
+        guard AuditEntry.isDue(for: request.head) || beginsExport(request, by: name), resources.withLock({ $0 != nil })
         else {
             return try await forward(request, of: caller, context)
         }
@@ -105,10 +107,10 @@ final class AdminResponder: HTTPResponder {
         return try await resources.respond(to: request, context: context)
     }
 
-    /// A search for one letter gives nearly everybody too. Later pages would push all else out of the record.
-    private static func beginsExport(_ request: Request) -> Bool {
+    /// A search for one letter gives nearly everybody too. All pages would push everything else out of the record.
+    private func beginsExport(_ request: Request, by name: String?) -> Bool {
         request.uri.path.split(separator: "/") == ["admin", "v1", "users"]
-            && request.uri.queryParameters["cursor"].flatMap { Int($0) } ?? 0 == 0
+            && exports.withLock { $0.take(UInt64(truncatingIfNeeded: name.hashValue), now: .now) == nil }
     }
 
     /// The overview is the only readable resource that can name a person.

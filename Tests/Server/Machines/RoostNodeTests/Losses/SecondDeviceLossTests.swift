@@ -67,11 +67,14 @@ struct SecondDeviceLossTests {
     }
 
     @Test(arguments: [1, 3], [0, 3] as [StreamNumber])
-    func `the author's gets no notice, whose ack would hide lost copies`(nodes: Int, stored: StreamNumber) throws {
+    func `the author's hears of lost copies with the next one`(nodes: Int, stored: StreamNumber) throws {
         var world = try World(nodes: nodes, stored: stored)
         let messages = world.drain(world.ann, 2)
         #expect(messages.map(\.number) == [1])
-        let later = world.drain(world.ann, 2) + world.drain(world.ann, 1)
-        #expect(later.isEmpty)
+        let writer = world.cluster.connect(world.ann, 1)
+        world.cluster.send(4, to: "bob", from: writer)
+        world.cluster.wait(milliseconds: 2000)
+        let later = world.drain(world.ann, 2)
+        #expect(later.map(\.number) == [4] && later.first?.lostFrom == 2)
     }
 }
