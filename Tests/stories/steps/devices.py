@@ -5,7 +5,6 @@ import json
 from operators.restoring.case import admin
 
 from ..model import password
-from ..sites import knows
 from ..step import Declined, Step
 from .restoring import require
 
@@ -24,10 +23,16 @@ def lose_all(world, name):
 
 def recovery(world, name, verb):
     account, device = world.model.holder(name), world.device(name)
-    if verb == "save" and knows(world.roost, "recovery", "confirm"):
-        # It saves too. Another device may have made the code.
+    if verb == "save" and "recovery confirm" in device.run(account.home, "recovery", "status").stdout:
+        # It saves too. Another device has made the code.
         verb = "confirm"
     return device.run(account.home, "recovery", verb, "--password", account.password).stdout
+
+
+def require_take_back(world):
+    require(world, "user", "take-back")
+    if any(admin(site.node, "upgrade")["clusterVersion"] < 10 for site in world.serving()):
+        raise Declined
 
 
 def has_code(model, name):
@@ -123,6 +128,19 @@ class MakeCode(SaveChats):
         model.holder(self.name).renew("code", model.now)
 
 
+class TakeOverChats(SaveChats):
+    """Only with the device's own backup, which must add nothing: others' messages would stand behind its own."""
+
+    def perform(self, world):
+        require(world, "recovery", "take-over")
+        super().perform(world)
+        account, listed = world.model.holder(self.name), recovery(world, self.name, "list").splitlines()
+        others = [line.split()[1] for line in listed if "this device" not in line]
+        words = "recovery", "take-over", *(f"--without={device}" for device in others)
+        said = world.device(self.name).run(account.home, *words, input=world.result(account, "code")).stdout
+        world.expect("taken over: 0." in said, "no saved message comes twice", said)
+
+
 class EndCode(SaveChats):
     def perform(self, world):
         recovery(world, self.name, "off")
@@ -195,9 +213,7 @@ class TakeBack(ResetPassword):
     works_in_a_cut = False
 
     def perform(self, world):
-        require(world, "user", "take-back")
-        if any(admin(site.node, "upgrade")["clusterVersion"] < 10 for site in world.serving()):
-            raise Declined
+        require_take_back(world)
         lose_all(world, self.name)
         super().perform(world)
         NewIdentity(self.name).begin(world, password(world.model.now))

@@ -1,13 +1,9 @@
 """A thief with one proof locks the owner out. An operator takes the account back, and the owner uses the code."""
 
-from operators.restoring.case import admin
-
 from ..access_checks import succeeds
 from ..device import Device
 from ..model import password
-from ..step import Declined
-from .devices import MakeCode, ResetPassword, TakeBack, UseCode, has_code, lose_all
-from .restoring import require
+from .devices import MakeCode, ResetPassword, TakeBack, UseCode, has_code, lose_all, require_take_back
 
 STOLEN, RULE = "stolen horse", "a thief keeps nothing"
 
@@ -24,9 +20,7 @@ class StealPassword(UseCode):
         world.route(world.home(self.name), "PUT /v1/me/password", body, world.log_in(self.name)).ok()
 
     def perform(self, world):
-        require(world, "user", "take-back")
-        if any(admin(site.node, "upgrade")["clusterVersion"] < 10 for site in world.serving()):
-            raise Declined
+        require_take_back(world)
         account, home = world.model.holder(self.name), world.home(self.name)
         lose_all(world, self.name)
         thief = self.set_password(world, account)

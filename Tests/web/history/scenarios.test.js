@@ -277,6 +277,11 @@ if (typeof document !== "undefined") {
                 await write("bob", n, { type: "reaction", about: new Uint8Array(16), text: "x" });
                 await device.play(["sent", "bob", `m${n}`]);
             }
+            const sample = new URL("../../released/records/browser-reactions", import.meta.url);
+            const reactions = await (await fetch(sample)).json();
+            await database.change(async (_, transaction) => {
+                same(await result(transaction.objectStore("payloads").get(reactions.key)), reactions.value);
+            });
             await device.play(["dropped", "bob", "bob", "10", "11"]);
             same((await device.lookUp(["lines", "bob"]))?.[0], "m1 | (changeLost) | (changeLost)", "a later loss");
             const id = new Uint8Array(32);

@@ -62,7 +62,7 @@ struct PasswordCheck: Sendable {
 
     /// Throws unless a logged-in device has sent its account's password. Each device has its own attempts: guesses
     /// elsewhere cannot block the owner.
-    func confirm(_ password: String?, of caller: AccountAccess.Caller) async throws(Denial) {
+    private func confirm(_ password: String?, of caller: AccountAccess.Caller) async throws(Denial) {
         guard let password else { throw .passwordNeeded }
         if let signOn, let ticket = SignOnTicket(password) {
             try await signOn.check(ticket, for: caller.account, mustBeFresh: true)

@@ -68,12 +68,13 @@ export class Backups {
         if (isCodeNew || isCodeUnknown) {
             const risk = t("Whoever has the code can read your chats. If that was not you, replace it.");
             // With the code in it, the card is drawn again for the next one.
+            /** @type {import("../list/cards.js").Card & { code?: string }} */
             const card = {
                 key: t("Another device has made a recovery code"), code, yes,
                 no: [t("It is mine"), () => client.knowCode(code)],
                 text: isCodeUnknown ? `${risk} ${t("Until you decide, this device saves no backup.")}` : risk,
             };
-            return [/** @type {import("../list/cards.js").Card} */ (card)];
+            return [card];
         }
         const text = this.#problem;
         return text ? [{ key: t("Your chats are not being saved"), text, yes, no: [t("Close"), () => this.#dismiss()] }]

@@ -46,7 +46,11 @@ export const drawDeletion = (lost) => lost.length > 0
 export const drawWaiting = (others) => others.length > 0 && make("p", { class: "hint no" },
     t("Keep the old code until these devices have saved again: {devices}.", { devices: titles(others) }));
 
-/** For steps that end a thief's access: a failed request must not stop them. @param {Home} home */
+/**
+ * For steps that end a thief's access: a failed request must not stop them.
+ *
+ * @param {Home} home
+ */
 export const backupsIfKnown = (home) => backupsOf(home).catch(() => {
     toast(t("Roost cannot check whether this deletes a backup."));
     return [];
