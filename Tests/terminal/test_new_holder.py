@@ -28,7 +28,9 @@ def stack():
 def expect_hold(chat: Chat, holder: Chat, text: str) -> None:
     chat.prints(WARNING)
     holder.enter("/to bob", "I am new")
-    holder.prints("✓ bob< I am new")
+    chat.prints("I am new")
+    chat.enter("/group Team sam", "for the team")
+    holder.prints("for the team")
     assert f"✓ sam< {text}" not in chat.output.read_text()
     assert text not in holder.output.read_text()
     chat.trust("sam")

@@ -79,7 +79,7 @@ export function goesBack(state, user, shown, pinned) {
         for (const identity of [used, newIdentity, latest]) {
             if (hasGoneBack && identity) setLatest(state, user, identity);
         }
-        const hasWaited = hasGoneBack || (newIdentity && !pinned && !verified && !hasNewHolder(state.people.get(user)));
+        const hasWaited = hasGoneBack || (newIdentity && !pinned && !verified);
         if (hasWaited) state.people.change(user, { hasGoneBack: false, newIdentity: undefined });
     } else if (!isBack) {
         for (const identity of [latest, shown]) setLatest(state, user, identity);
@@ -110,16 +110,22 @@ export function meet(state, user, atMs) {
  * @param {string} user
  * @param {string} shown
  * @param {string} [pinned]
- * @returns {boolean} Whether the identity must wait for the person.
+ * @returns {boolean} Whether this is the first answer with a new holder.
  */
 export function changesHolder(state, user, shown, pinned, atMs = 0) {
     let { metAtMs = 0, releasedAtMs = 0, verified } = state.people.get(user) ?? {};
     const used = pinned ?? verified;
+    const wasNew = releasedAtMs > metAtMs;
     releasedAtMs = Math.max(releasedAtMs, atMs);
     if (user === state.user || !(metAtMs || releasedAtMs)) return false;
-    if (used ? shown === used : !metAtMs) metAtMs = Math.max(metAtMs, atMs);
+    if (!wasNew && (used ? shown === used : !metAtMs)) metAtMs = Math.max(metAtMs, atMs);
     state.people.change(user, { metAtMs: Math.min(metAtMs, releasedAtMs), releasedAtMs });
-    return releasedAtMs > metAtMs && shown !== used;
+    return releasedAtMs > metAtMs && !wasNew;
+}
+
+/** @param {State} state @param {string} user */
+export function acceptHolder({ people }, user) {
+    if (hasNewHolder(people.get(user))) people.change(user, { metAtMs: people.get(user)?.releasedAtMs });
 }
 
 /**

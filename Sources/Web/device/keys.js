@@ -10,7 +10,7 @@ import { changeReaders } from "./copies.js";
 import { refuseDrafts } from "./drafts.js";
 import { awaitsPrekey, fetchKeys, fetchLater, knownEntries } from "./fetching.js";
 import { judge, readChain, replaceChain, sharedDevices } from "./forks.js";
-import { changesHolder, differsFromAccepted, goesBack, noteChecked, setLatest } from "./going-back.js";
+import { acceptHolder, changesHolder, differsFromAccepted, goesBack, noteChecked, setLatest } from "./going-back.js";
 import { checkOwnChain, retire, tellOfDevices, uploadChain } from "./own-keys.js";
 import { day, hour, inParts } from "./state.js";
 import { hasNewHolder } from "./trust.js";
@@ -85,9 +85,9 @@ async function takeKeys(state, user, answer) {
     const identity = known === 0 && fresh.length > 0 ? await hashOf(fresh[0]).catch(() => claimed) : claimed;
     const pinned = known > 0 ? toBase64(contact.chain.heads[1]) : undefined;
     const isNew = changesHolder(state, user, identity, pinned, answer.releasedAtMs);
-    if ((!pinned && differsFromAccepted(state, user, identity)) || goesBack(state, user, identity, pinned)
-        || isNew || (pinned ?? identity) !== identity) {
-        return takeIdentity(state, user, identity);
+    if (!pinned && differsFromAccepted(state, user, identity)) return takeIdentity(state, user, identity);
+    if (goesBack(state, user, identity, pinned) || isNew || (pinned ?? identity) !== identity) {
+        return takeIdentity(state, user, identity, isNew);
     }
     const offered = state.people.get(user)?.offered?.chain;
     let chain;
@@ -215,15 +215,15 @@ function excuseOwnDevices(state, user) {
 }
 
 /** @param {State} state @param {string} user @param {string} identity */
-function takeIdentity(state, user, identity) {
+function takeIdentity(state, user, identity, isNewHolder = false) {
     const person = state.people.get(user);
     excuseOwnDevices(state, user);
     if (user === state.user) {
         if (state.isListed) retire(state, "the account has a new identity");
         else forgetIdentity(state, user);
     } else if (person?.newIdentity !== identity) {
-        const waits = !!(person?.verified || person?.hasGoneBack) || hasNewHolder(person) || !state.contacts.get(user);
-        tellOfIdentity(state, user, waits);
+        const waits = !!(person?.verified || person?.hasGoneBack) || !(isNewHolder || state.contacts.get(user));
+        tellOfIdentity(state, user, waits || hasNewHolder(person));
         noteLostDevices(state, user);
         if (waits) state.people.change(user, { newIdentity: identity });
         else forgetIdentity(state, user);
@@ -263,9 +263,9 @@ function forgetIdentity(state, user) {
     for (const [name, { ownKey }] of state.groups.entries) {
         if (ownKey?.holders.some(isTheirs)) state.groups.change(name, { ownKey: undefined });
     }
-    const { isAccepted, talkedAtMs, identities, checkedAfterMs, releasedAtMs } = state.people.get(user) ?? {};
+    const { isAccepted, talkedAtMs, identities, checkedAfterMs, metAtMs, releasedAtMs } = state.people.get(user) ?? {};
     state.people.set(user, { isAccepted, talkedAtMs, identities, checkedAfterMs, isOutdated: true });
-    if (releasedAtMs) state.people.change(user, { metAtMs: releasedAtMs, releasedAtMs });
+    if (releasedAtMs) state.people.change(user, { metAtMs, releasedAtMs });
     fetchKeys(state, user);
 }
 
@@ -276,7 +276,8 @@ function forgetIdentity(state, user) {
  * @param {string} user
  */
 export function agreeToPerson(state, user) {
-    const { newIdentity, offered } = state.people.get(user) ?? {};
+    const { newIdentity, offered, chainsDiffer } = state.people.get(user) ?? {};
+    if (newIdentity || !(offered || chainsDiffer)) acceptHolder(state, user);
     if (offered && !newIdentity) {
         takeFork(state, offered.chain);
         fetchKeys(state, user);

@@ -12,6 +12,7 @@ import { awaitEcho } from "./reports.js";
 import { sealForGroup } from "./sender-keys.js";
 import { sealSlots, sessionsWith } from "./slots.js";
 import { isGroup } from "./state.js";
+import { hasNewHolder } from "./trust.js";
 
 // From a draft to an encrypted message.
 
@@ -98,10 +99,11 @@ export async function sealDrafts(state, isPaused, post) {
 async function sealForPerson(state, draft) {
     const { id, to } = draft;
     const { link, user } = state;
+    const isHeld = !draft.only && hasNewHolder(state.people.get(to));
     // The person's agreement to another identity would not let a copy go.
-    if (draft.turn === "again" && state.people.get(to)?.newIdentity) return refuseCopy(state, id);
+    if (draft.turn === "again" && (isHeld || state.people.get(to)?.newIdentity)) return refuseCopy(state, id);
     // The first backlog after a restore may tell of a lost identity.
-    if (state.isBlocked(to) || isUnchecked(state, user)) return undefined;
+    if (isHeld || state.isBlocked(to) || isUnchecked(state, user)) return undefined;
     // The backlog may delete a message. And its old view would tell readers that the chain's lost end will not come.
     if (draft.turn === "again" && (link.drainedAtMs === undefined || link.isUploadingChain)) return undefined;
     if (state.people.get(to)?.hasGoneBack) return void needKeys(state, to);

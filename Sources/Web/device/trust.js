@@ -47,6 +47,7 @@ export function trustOf({ user, self, contacts, people, groups, drafts, link }) 
         if (person.newIdentity) held.set(name, person.hasGoneBack ? "goneBack" : change);
         else if (person.offered) held.set(name, person.offered.undoesRemoval ? "removalUndone" : "forked");
         else if (person.chainsDiffer) held.set(name, "chainsDiffer");
+        else if (hasNewHolder(person)) held.set(name, change);
         else if (person.verified) verified.push(name);
     }
     for (const [name, group] of groups.entries) {

@@ -2,7 +2,7 @@ import { Refusal } from "../api/api.js";
 import { write } from "../device/drafts.js";
 import { fetchGroup, fetchKeys } from "../device/fetching.js";
 import { agreeToGroup } from "../device/groups.js";
-import { lostIdentities } from "../device/going-back.js";
+import { acceptHolder, lostIdentities } from "../device/going-back.js";
 import { agreeToPerson, verifiedMarks } from "../device/keys.js";
 import { firstEntry, retire } from "../device/own-keys.js";
 import { preview } from "../device/receiving.js";
@@ -208,6 +208,7 @@ export class Commands {
             if (isVerified && (!verified || verified !== (newIdentity ?? (known ? toBase64(known) : verified)))) {
                 return false;
             }
+            if (isVerified) acceptHolder(state, user);
             if (newIdentity && isVerified) agreeToPerson(state, user);
             // A number that differs is no reason to send the messages that wait.
             if (isVerified || !newIdentity) state.people.change(user, { verified });

@@ -226,13 +226,13 @@ def test_former_contacts_are_warned_and_talk_to_the_next_holder(nodes):
         same(release(first, "ceo")["formerContacts"], 2)
         with chat(second, "ceo", True) as holder:
             holder.enter("/to reader", "new here")
+            reader.prints("new here")
             reader.prints("has a new holder")
             for name, contact in (("writer", writer), ("reader", reader)):
                 contact.enter(f"new words of {name}")
                 contact.prints("This may be another person")
                 contact.trust("ceo")
                 holder.prints(f"new words of {name}")
-            reader.prints("new here")
             holder.enter("/group Board writer", "first meeting")
             writer.prints("first meeting")
             assert "old words" not in holder.output.read_text()

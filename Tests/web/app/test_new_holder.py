@@ -3,7 +3,7 @@
 from .test_joining import operate
 
 
-def test_a_waiting_message_and_a_group_ask_for_the_new_holder(world):
+def test_only_direct_messages_to_the_new_holder_wait(world):
     mira, former = world.person("mira"), world.person("sam")
     mira.open_chat(former.name)
     mira.say("Hello")
@@ -21,16 +21,17 @@ def test_a_waiting_message_and_a_group_ask_for_the_new_holder(world):
     home = "document.querySelector('.app').home"
     mira.page.evaluate(f"(to) => {home}.send({{ to, body: {{ text: 'Payslip' }} }})", holder.name)
     mira.until(f"{home}.client.trust.held.get('{holder.name}') === 'newHolder'")
-    group = mira.make_group("Team", holder)
-    mira.see(".composer")
-    mira.click(".ask a", holder.name)
+    mira.make_group("Team", holder)
+    mira.say("Welcome")
+    mira.see_no(".ask")
+    holder.go("")
+    holder.see(".row", "Welcome")
+    holder.open_chat(mira.name)
+    holder.see(".msg", "I am new")
+    mira.open_chat(holder.name)
+    mira.see(".msg", "I am new")
     mira.see(".msg", "Payslip")
     mira.see(".ask", "its name was given out again")
     assert "Payslip" not in holder.texts()
     mira.push("Go on anyway")
     holder.see(".msg", "Payslip")
-    mira.open_chat(group)
-    mira.see_no(".ask")
-    mira.say("Welcome")
-    holder.go("")
-    holder.see(".row", "Welcome")

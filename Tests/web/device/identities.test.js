@@ -41,14 +41,15 @@ for (const [name, meet] of Object.entries(meetings)) {
         state.nowMs = releasedAtMs - 1;
         await meet(state);
         // An older node does not tell of the release.
-        for (const time of [releasedAtMs, 0]) {
+        for (const time of [releasedAtMs, 0, releasedAtMs]) {
             await answer(state, next, time);
             same(trustOf(state).held.get("erin"), "newHolder");
         }
+        same([state.isBlocked("erin"), state.readers("erin").length], [false, 1]);
         agreeToPerson(state, "erin");
         for (const shown of [next, await newIdentity()]) {
             await answer(state, shown, releasedAtMs);
-            same(state.isBlocked("erin"), false);
+            same(trustOf(state).held.has("erin"), false);
         }
     });
 }
@@ -58,7 +59,7 @@ test("identities: nothing waits for who has met only the present holder", async 
     state.nowMs = 2000;
     compose(state, "erin", { type: "text", text: "welcome" });
     await answer(state, await newIdentity(), 1000);
-    same([state.isBlocked("erin"), state.readers("erin").length], [false, 1]);
+    same([trustOf(state).held.has("erin"), state.readers("erin").length], [false, 1]);
 });
 
 test("identities: a forged field does not hold up the keys of a contact", async () => {

@@ -32,8 +32,9 @@ struct TrustQuestions {
         }
         guard session.hasGoneBack(name) else {
             guard session.hasNewHolder(name) else { return "\(notice)" }
-            return
-                "the name \(user) has a new holder: messages wait, and groups leave \(user) out, until you trust them"
+            let isTaken: Bool = session.waitingKeys(of: name) == nil
+            let effect: String = isTaken ? "your direct messages wait" : "messages wait, and groups leave \(user) out,"
+            return "the name \(user) has a new holder: \(effect) until you trust them"
         }
         return "the server has gone back, and shows another identity of \(user): this may be the name's former holder"
             + ", its next one, or an identity that was ended. Messages wait until you trust it"

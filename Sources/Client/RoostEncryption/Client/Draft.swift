@@ -123,8 +123,8 @@ struct PersonState: Equatable, Sendable {
     var isAccepted = false
     /// The identity whose safety number was compared. For this account: the one that linking has confirmed.
     var verifiedIdentity: [UInt8]?
-    /// An identity that waits for the user: the contact was verified, the name was released, the server has gone back,
-    /// or it has replaced the one that the user had just accepted.
+    /// An identity that waits for the user: the contact was verified, the server has gone back, or it has replaced
+    /// the one that the user had just accepted.
     var newIdentity: [UInt8]?
     var mismatch: Mismatch?
     /// When this device last replied automatically to each of their devices.
@@ -155,11 +155,11 @@ struct PersonState: Equatable, Sendable {
 
     /// Takes the identity in an answer of the server. Returns whether it must wait for the user.
     mutating func take(_ shown: [UInt8], used: [UInt8]?, releasedAt: WallTime, restoredAt: WallTime) -> Bool {
-        let hasNewHolder: Bool = holder.take(shown, used: used, releasedAt: releasedAt)
+        holder.take(shown, used: used, releasedAt: releasedAt)
         if used == nil, history.differsFromAccepted(shown, restoredAt: restoredAt) { return true }
         let hadGoneBack: Bool = history.hasGoneBack
         history.take(shown, used: used, waiting: newIdentity, restoredAt: restoredAt)
         if hadGoneBack, !history.hasGoneBack { newIdentity = nil }
-        return hasNewHolder || history.hasGoneBack
+        return history.hasGoneBack
     }
 }

@@ -33,7 +33,7 @@ extension EncryptedSession {
     }
 
     /// Whether messages to a name wait because it was given out again.
-    public func hasNewHolder(_ user: UserName) -> Bool { people[user]?.holder.isNew == true && isBlocked(user) }
+    public func hasNewHolder(_ user: UserName) -> Bool { people[user]?.holder.isNew == true }
 
     /// Notes that the person means whoever had a name at that time. It is saved with the next actions.
     public mutating func meet(_ other: UserName, at time: WallTime) {

@@ -86,9 +86,11 @@ extension EncryptedSession {
         case .keys(let shown) where shown.user == user:
             // The field `identity` is only the server's word.
             let identity = (shown.from == 0 ? shown.entries.first.map(Primitives.hash) : nil) ?? shown.identity
+            let wasNew: Bool = hasNewHolder(user)
             let waits: Bool = holdsBack(identity, of: user, releasedAt: shown.releasedAt)
             if waits { return awaitAgreement(to: identity, of: user) }
-            guard self.identity(of: user) ?? identity == identity else { return takeNewIdentity(identity, of: user) }
+            let isSame: Bool = self.identity(of: user) ?? identity == identity && wasNew == hasNewHolder(user)
+            guard isSame else { return takeNewIdentity(identity, of: user) }
             if people[user]?.hasNewIdentity == true { changePerson(user) { $0.newIdentity = nil } }
             // The chain was forgotten or replaced while the answer was on its way.
             guard shown.from <= link.chains.start(after: keys[user].chain) || !link.fetchAgain.contains(user) else {
@@ -253,14 +255,11 @@ extension EncryptedSession {
         if user == self.user, isVerified(user) {
             tell(.removed)
             scheduleRefetch(user, at: .highest)
-        } else if user == self.user {
-            forgetIdentity(of: user)
-            fetchKeys(of: user)
-        } else if people[user]?.isVerified == true || people[user]?.hasNewIdentity == true {
+        } else if user != self.user, people[user]?.isVerified == true || people[user]?.hasNewIdentity == true {
             awaitAgreement(to: identity, of: user)
         } else {
             forgetIdentity(of: user)
-            tell(.newIdentity(user, mustAgree: false))
+            if user != self.user { tell(.newIdentity(user, mustAgree: hasNewHolder(user))) }
             fetchKeys(of: user)
         }
     }

@@ -85,8 +85,8 @@ extension EncryptedSession {
         handleGroupItems(now: now)
         guard link.isOnline, isListed else { return }
         var held: Set<Address> = []
-        for draft in drafts where draft.posted == nil && !held.contains(draft.to) {
-            guard let other = draft.to.user, !draft.isReport else { continue }
+        for draft in drafts where draft.posted == nil && !draft.isReport && !held.contains(draft.to) {
+            guard let other = draft.to.user, people[other]?.holder.holds(draft) != true else { continue }
             switch readiness(of: draft, to: other, now: now) {
             case .ready where link.paused.contains(draft.to): held.insert(draft.to)
             case .ready: if !post(draft, to: other, now: now, random: &random) { held.insert(draft.to) }

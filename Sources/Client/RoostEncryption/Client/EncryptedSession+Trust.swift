@@ -32,7 +32,7 @@ extension EncryptedSession {
     public mutating func verify(_ user: UserName, isVerified: Bool = true) -> [Action] {
         // Only linking can verify the own chain.
         guard user != self.user, let shown = people[user]?.newIdentity ?? identity(of: user) else { return [] }
-        if isVerified, people[user]?.hasNewIdentity == true {
+        if isVerified, people[user]?.hasNewIdentity == true || hasNewHolder(user) {
             acceptNewIdentity(of: user)
             fetchKeys(of: user)
         }
@@ -43,9 +43,9 @@ extension EncryptedSession {
     }
 
     private mutating func acceptNewIdentity(of user: UserName) {
+        changePerson(user) { $0.holder.agree() }
         guard let identity = people[user]?.newIdentity else { return }
         changePerson(user) { $0.history.accept(identity) }
-        changePerson(user) { $0.holder.agree() }
         forgetIdentity(of: user)
     }
 
@@ -63,7 +63,7 @@ extension EncryptedSession {
     }
 
     /// Whether messages to somebody wait until the person agrees.
-    public func isBlocked(_ user: UserName) -> Bool { people[user]?.isBlocked == true }
+    public func isBlocked(_ user: UserName) -> Bool { people[user]?.isBlocked == true || hasNewHolder(user) }
 
     /// The hash of the identity or the chain that ``agree(to:now:random:)`` would take.
     public func waitingKeys(of user: UserName) -> [UInt8]? {

@@ -18,15 +18,17 @@ struct NameHolder: Equatable, Sendable {
         if releasedAt == 0, metAt == 0 || time < metAt { metAt = time }
     }
 
-    /// Takes an answer of the server. Returns whether its identity must wait for the user.
-    mutating func take(_ shown: [UInt8], used: [UInt8]?, releasedAt time: WallTime) -> Bool {
+    /// Takes an answer of the server. A new holder stays new when the device uses its identity.
+    mutating func take(_ shown: [UInt8], used: [UInt8]?, releasedAt time: WallTime) {
+        if !isNew, shown == used || used == nil && metAt == 0 { metAt = max(metAt, time) }
         releasedAt = max(releasedAt, time)
-        if shown == used || used == nil && metAt == 0 { metAt = max(metAt, time) }
-        if !isNew { agree() }
-        return isNew && shown != used
+        metAt = min(metAt, releasedAt)
     }
 
-    mutating func agree() { metAt = releasedAt }
+    /// Whether a draft to this name waits for the user. A copy does not: it has lost its reader, and is refused.
+    func holds(_ draft: Draft) -> Bool { isNew && draft.isComposed && draft.turn != .again }
+
+    mutating func agree() { metAt = max(metAt, releasedAt) }
 }
 
 extension NameHolder: StoredValue {

@@ -61,9 +61,9 @@ export async function compareSafetyNumber(home, user) {
             button(t("They are the same"), () => answer(true), "btn main")));
 }
 
-/** @param {Home} home @param {string} chat A group leaves such a member out, so it warns. */
-export const newHolderIn = (home, chat) =>
-    home.membersOf(chat).find(({ user }) => home.client.trust.held.get(user) === "newHolder")?.user;
+/** @param {Home} home @param {string} chat A group leaves it out if the former holder was verified. */
+export const newHolderIn = (home, chat) => home.membersOf(chat)
+    .find(({ user }) => home.client.trust.held.get(user) === "newHolder" && waitingIn(home, user))?.user;
 
 /** @param {Home} home @param {string} chat */
 export const holdOf = (home, chat) =>
