@@ -60,7 +60,7 @@ class Device:
     @contextlib.contextmanager
     def session(self):
         url = self.node.url.replace("http", "ws") + "/v1/connect"
-        with connect(url, subprotocols=["roost.v1.json"], proxy=None, max_queue=None) as socket:
+        with connect(url, subprotocols=["roost.v1.json"], proxy=None, max_queue=None, open_timeout=PATIENCE) as socket:
             socket.send(json.dumps({"hello": {"token": self.token}}))
             frame(socket, "welcome")
             yield socket

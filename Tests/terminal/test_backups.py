@@ -98,7 +98,7 @@ def test_a_backup_is_named_before_it_goes_and_can_be_taken_over(scene):
 def test_a_recovery_names_the_backup_that_needs_an_earlier_code(scene):
     code = scene.script("laptop", "new").stdout
     assert f"earlier code opens the backup of device {scene.phone}" in scene.script("new", "use", typed=code).stderr
-    wrong = scene.script("new", "take-over", typed=code)
+    wrong = scene.script("new", "take-over", typed=code, code=1)
     assert "taken over: 0." in wrong.stdout and f"does not open the backup of device {scene.phone}" in wrong.stderr
     assert "taken over: 1." in scene.script("new", "take-over", typed=scene.code).stdout
 

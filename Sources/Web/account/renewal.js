@@ -25,16 +25,17 @@ export async function keepIfRenewable(account) {
 
 /**
  * @param {Account} account
+ * @param {string} path Of a resource that answers with a session.
  * @param {object} credentials
  * @returns {Promise<Account | undefined>} Nothing if this browser must log in as a new device.
  */
-export async function renew(account, credentials) {
+export async function renew(account, path, credentials) {
     const { user, device } = account;
     const database = await Database.open(account);
     const own = (await database.load().finally(() => database.close())).get("own");
     if (!own) return undefined;
     /** @param {string} [signature] */
-    const logIn = (signature) => new Api().post("sessions", { ...credentials, device, signature }).catch((error) => {
+    const logIn = (signature) => new Api().post(path, { ...credentials, device, signature }).catch((error) => {
         if (error instanceof Refusal && error.code === "UNKNOWN_DEVICE") return error.answer;
         throw error;
     });

@@ -78,7 +78,7 @@ class Site:
     def work(self, *tokens):
         """Whether each token is valid."""
         statuses = [request("GET", f"{self.nodes[-1].url}/v1/me", token=token).status for token in tokens]
-        return [{200: True, 401: False}[status] for status in statuses]
+        return [{200: True, 401: False}.get(status) for status in statuses]
 
     def log_out(self, token=None, **claims):
         form = f"other=1&logout_token={token or self.provider.logout_token(**claims)}"
@@ -437,10 +437,10 @@ def test_a_login_ends_at_its_greatest_age(site, authority):
     clock = [*Clock(later, authority.folder).command(), f"SSL_CERT_FILE={authority.certificate}"]
     site.restart("--clock-jump-wait-seconds", "0", clock=clock)
     young = site.log_in("stays", site.sign_on("stays", exp=later.timestamp() + 3600)["ticket"])["token"]
-    assert site.work(old, gone) == [True, True]
-    site.restart("--clock-jump-wait-seconds", "0", "--oidc-login-seconds", "1h", clock=clock)
+    wait_for("both logins", lambda: site.work(old, gone) == [True, True])
+    site.restart("--clock-jump-wait-seconds", "0", "--oidc-login-seconds", "20m", clock=clock)
     wait_for("the end of the logins", lambda: site.work(old, gone) == [False, False], pause=0.5)
-    assert site.work(young, plain, *terminals) == [True, True, True, False]
+    wait_for("the others", lambda: site.work(young, plain, *terminals) == [True, True, True, False], pause=0.5)
     refused(site.log_in("gone", PASSWORD), "PASSWORDS_OFF")
     assert "token" in site.log_in("stays", PASSWORD)
     site.restart("--clock-jump-wait-seconds", "0", "--oidc-login-seconds", "1", "--oidc-only", clock=clock)

@@ -1,12 +1,13 @@
 """Each cell of the manual's table of proofs, on a real node."""
 
+import base64
 import re
 
 import pytest
 
 from harness import build
 
-from .holders import NEW, PASSWORD, REMOVE, SIGNED, Account, Keys
+from .holders import NEW, PASSWORD, REMOVE, SIGNED, Account, Keys, encoded, text
 
 pytestmark = pytest.mark.needs("openssl")
 SECTION = (build.ROOT / "Sources/Docs/Run/Security.md").read_text().split("## What each proof may do")[1]
@@ -60,6 +61,17 @@ def test_only_the_code_adds_something_to_a_login_from_after_a_take_back(site, pr
     holder = account.holders[proof].also(device=account.login)
     found = [deed for deed in DEEDS[:4] if does(holder, deed)]
     assert found == ["link a device"] * (proof == "recovery code")
+
+
+def test_a_reset_link_renews_a_linked_device_only_with_its_signature(site):
+    account = Account(site)
+    phone, link = account.phone, account.holders["reset link"].secret
+    body = {"code": link, "password": NEW, "session": True, "device": str(phone.id)}
+    challenge = base64.b64decode(site.call("password-reset", body)["challenge"])
+    signed = text("Roost 1 login") + text(account.name) + phone.id.to_bytes(8) + challenge
+    for signer in account.laptop, phone:
+        answer = site.call("password-reset", {**body, "signature": encoded(signer.key.sign(signed))})
+        assert answer.get("device") == (str(phone.id) if signer is phone else None)
 
 
 @pytest.mark.parametrize("deed", DEEDS[-3:])

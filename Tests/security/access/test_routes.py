@@ -107,7 +107,7 @@ def test_each_route_admits_whom_its_row_names(site):
 def test_a_websocket_admits_only_a_login(site):
     def is_welcome(token):
         url = site.nodes[0].url.replace("http", "ws") + "/v1/connect"
-        with client.connect(url, subprotocols=["roost.v1.json"], proxy=None) as socket:
+        with client.connect(url, subprotocols=["roost.v1.json"], proxy=None, open_timeout=PATIENCE) as socket:
             socket.send(json.dumps({"hello": {"token": token}}))
             with contextlib.suppress(errors.ConnectionClosed):
                 return "welcome" in json.loads(socket.recv(PATIENCE))

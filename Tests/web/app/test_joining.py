@@ -213,13 +213,17 @@ def test_a_browser_keeps_its_keys_and_messages_when_its_login_ends(world, monkey
     ines.open_chat("kai")
     kai.open_chat("ines")
     ines.tell(kai, "Before")
-    with monkeypatch.context() as patch:
-        patch.setenv("ROOST_OIDC_LOGIN_SECONDS", "1")
+
+    def end_login():
+        with monkeypatch.context() as patch:
+            patch.setenv("ROOST_OIDC_LOGIN_SECONDS", "1")
+            world.nodes[0].kill()
+            world.revive()
+            look(ines, "login-ended", "p", "wait for your login")
         world.nodes[0].kill()
         world.revive()
-        look(ines, "login-ended", "p", "wait for your login")
-    world.nodes[0].kill()
-    world.revive()
+
+    end_login()
     kai.say("Meanwhile")
     sample = json.loads((build.ROOT / "Tests/released/records/sign-on/browser-account").read_text())
     stored = ines.page.evaluate("""() => new Promise((resolve) => {
@@ -238,6 +242,11 @@ def test_a_browser_keeps_its_keys_and_messages_when_its_login_ends(world, monkey
     for text in "Before", "Meanwhile":
         ines.see(".log", text)
     ines.tell(kai, "Back")
+    end_login()
+    ines.page.goto("about:blank")
+    ines.page.goto(link_of(world, "user", "reset-password", "ines"))
+    ines.enter_password()
+    ines.until(IS_LINKED)
     [device] = json.loads(operate(world, "user", "show", "ines", "--json"))["devices"]
     same(device["device"], stored["device"])
     # A device that was removed while its page was closed learns only that its token is refused.

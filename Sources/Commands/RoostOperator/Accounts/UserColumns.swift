@@ -42,8 +42,7 @@ struct UserColumns {
 
     /// The headings of columns that are not read, except those that an export adds.
     var ignored: [String] {
-        let added: [String] = ["", "created", "devices", "signonissuer", "signonsubject", "signonemail"]
-        return keys.indices.filter { !places.values.contains($0) && !added.contains(keys[$0]) }
+        keys.indices.filter { !places.values.contains($0) && !["", "created", "devices"].contains(keys[$0]) }
             .map { headings[$0] }
     }
 

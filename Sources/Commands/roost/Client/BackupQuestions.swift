@@ -29,7 +29,7 @@ struct BackupQuestions {
         if let code = oldCode() {
             var selection: BackupSelection = BackupSelection(leftOut: try stolen(among: lost))
             selection.shown = Set(lost.map(\.id))
-            Output.warning(try await takeOver(selection, code: code))
+            Output.warning(try await takeOver(selection, code: code).words)
         }
         try confirm("Replace the code?")
     }
@@ -51,8 +51,8 @@ struct BackupQuestions {
         return selection
     }
 
-    /// Returns the result in words. The save keeps the files of these messages when their backups go.
-    func takeOver(_ selection: BackupSelection, code: String) async throws -> String {
+    /// It is whole unless a backup that may go stays closed. The save keeps the files of the added messages.
+    func takeOver(_ selection: BackupSelection, code: String) async throws -> (words: String, isWhole: Bool) {
         let taken: RoostClient.Recovery
         do {
             taken = try await client.takeOver(selection, code: code)
@@ -66,11 +66,14 @@ struct BackupQuestions {
             guard error.needsNewCode || error == .codeUnconfirmed else { throw error }
             Output.warning("the backup was not saved: \(error.withAdvice)")
         }
-        let own: UInt64? = await client.deviceID
-        for id in taken.unopened where id != own {
-            Output.warning("This code does not open the backup of device \(id).")
+        let closed: [DeviceBackup] = try await client.backups().filter {
+            taken.unopened.contains($0.id) && $0.device?.isCurrent != true
         }
-        return "Messages taken over: \(taken.messages)\(taken.isDamaged ? ", without the damaged parts" : "")."
+        for backup in closed { Output.warning("This code does not open the backup of device \(backup.id).") }
+        return (
+            "Messages taken over: \(taken.messages)\(taken.isDamaged ? ", without the damaged parts" : "").",
+            !closed.contains { $0.device == nil || $0.needsEarlierCode }
+        )
     }
 
     func stolen(among backups: [DeviceBackup]) throws -> Set<UInt64> {

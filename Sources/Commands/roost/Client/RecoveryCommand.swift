@@ -98,7 +98,9 @@ struct RecoveryCommand: AsyncParsableCommand {
                 var selection: BackupSelection = given
                 selection.shown = Set(all.map(\.id))
                 if given.leftOut.isEmpty { selection.leftOut = try questions.stolen(among: all) }
-                print(try await questions.takeOver(selection, code: code))
+                let (words, isWhole): (String, Bool) = try await questions.takeOver(selection, code: code)
+                print(words)
+                guard isWhole else { throw ChatFailure("repeat this with the other code, or add --without DEVICE") }
             }
         }
     }

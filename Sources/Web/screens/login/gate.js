@@ -183,7 +183,10 @@ export class Gate extends HTMLElement {
         const [invitation, code] = [this.#invitation, this.#reset];
         if (door === "login") return this.#logIn("sessions", { name, password });
         if (door === "create") return this.#logIn("users", { name, password, invitation, session: true });
-        if (door === "reset") return this.#logIn("password-reset", { code, password, session: !!this.#enter });
+        if (door === "reset") {
+            const session = !!this.#enter;
+            return this.#logIn("password-reset", { code, password, session, name: session ? this.#known.name : "" });
+        }
         const created = await api.post("sso/users", { name, invitation, ticket: this.#ticket });
         return { ...created, ...await this.#logIn("sessions", { name, password: this.#ticket }) };
     }
@@ -296,8 +299,8 @@ export class Gate extends HTMLElement {
     async #logIn(path, credentials) {
         const session = { ...credentials, deviceName: deviceName() };
         const before = await loadAccount();
-        if (before?.lastToken && path === "sessions" && before.user === credentials.name) {
-            const renewed = await (await import("../../account/renewal.js")).renew(before, credentials);
+        if (before?.lastToken && path !== "users" && before.user === credentials.name) {
+            const renewed = await (await import("../../account/renewal.js")).renew(before, path, credentials);
             if (renewed) return renewed;
         }
         try {

@@ -1,3 +1,4 @@
+import Foundation
 import HTTPTypes
 import Hummingbird
 import RoostCore
@@ -16,6 +17,9 @@ struct PasswordResets: ClientFeature {
         var session: Bool?
         var deviceName: String?
         var replace: String?
+        /// A device that gets a new token, with its signature, as in a login.
+        var device: String?
+        var signature: Data?
     }
 
     var routes: [Route] { [Route("/v1/password-reset", [(.post, use)])] }
@@ -27,8 +31,13 @@ struct PasswordResets: ClientFeature {
         let password = try Password(new: text)
         let deviceName = try AccountResources.deviceName(body.deviceName)
         let replaced = try AccountResources.device(body.replace, field: "replace")
-        if body.session == true {
-            // Checked before the link is used.
+        let known: DeviceID? = replaced == nil ? try AccountResources.device(body.device, field: "device") : nil
+        // Checked before the link is used.
+        if body.session == true, let known {
+            guard let old = account.devices.first(where: { $0.id == known }) else { throw Denial.unknownDevice }
+            try await accounts.linked.allowRenewing(
+                old, of: account, token: AccountAccess.token(of: request), signature: Array(body.signature ?? Data()))
+        } else if body.session == true {
             if let replaced, !account.devices.contains(where: { $0.id == replaced }) {
                 throw Denial.unknownDevice
             }
@@ -51,7 +60,7 @@ struct PasswordResets: ClientFeature {
             if $0.protectedUntil == protection { $0.endProtection(at: ExpiryClock.now) }
         }
         guard body.session == true else { return try .uncached(["user": account.name.text], request, context) }
-        let (token, device) = accounts.newToken(for: account.name, device: nil, called: deviceName)
+        let (token, device) = accounts.newToken(for: account.name, device: known, called: deviceName)
         try await accounts.add(device, to: account, inPlaceOf: replaced)
         return try .uncached(accounts.answer(token), request, context)
     }

@@ -20,28 +20,29 @@ struct LoginExpiry: Service {
             var pause: Int = 10
             while true {
                 try await Task.sleep(for: .seconds(min(max(loginSeconds / 20, 1), pause)))
-                await sweep()
-                pause = .max
+                pause = await sweep() ? .max : min(pause, 300) * 2
             }
         }
         try await keep([rounds])
     }
 
-    private func sweep() async {
-        guard let record = await control.record() else { return }
+    /// Returns whether it has seen all accounts.
+    private func sweep() async -> Bool {
+        guard let record = await control.record() else { return false }
         let ring: RingTable = RingTable(record)
-        guard ring.restoration?.isUnderWay != true else { return }
+        guard ring.restoration?.isUnderWay != true else { return false }
         var failures: Int = 0
         for slot in (0..<record.slotCount.value).map({ Slot($0) })
         where ring.owners(of: slot).current.contains(control.local.id) {
-            guard !Task.isCancelled else { return }
+            guard !Task.isCancelled else { return false }
             do {
                 try await logins.endOld(in: slot, of: directory)
             } catch {
                 failures += 1
             }
         }
-        guard failures > 0 else { return }
+        guard failures > 0 else { return true }
         control.logger.warning("old logins may last until the next round", metadata: ["slots": "\(failures)"])
+        return false
     }
 }
