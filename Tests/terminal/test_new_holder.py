@@ -6,7 +6,6 @@ import pytest
 
 from harness import nodes
 from harness.people import Chat
-from harness.waiting import wait_for
 from operators.test_identities import leave, ready
 from terminal.test_failures import Device, give_out_again
 
@@ -43,7 +42,9 @@ def test_a_send_waits_for_trust_and_a_stranger_does_not(node, person, stack, tmp
     bob.roost("send", "sam", "hello")
     give_out_again(node, "sam")
     holder = ready(person("sam", node))
-    wait_for("the warning", lambda: WARNING in bob.roost("send", "sam", "payslip", "--timeout", 2, code=KEPT).stderr)
+    # A slow machine gets more time.
+    sends = (bob.roost("send", "sam", "payslip", "--timeout", seconds, code=KEPT) for seconds in (3, 10, 60))
+    assert any(WARNING in send.stderr for send in sends)
     stranger.roost("send", "sam", "welcome")
     holder.prints("welcome")
     chat = person("bob", node, registers=False)

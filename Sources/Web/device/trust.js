@@ -30,7 +30,7 @@ export const waitingKeys = (person) =>
     person?.newIdentity ?? (person?.offered ? toBase64(head(person.offered.chain)) : "");
 
 /** @param {import("./state.js").Person} [person] Whether the user has yet to agree to the name's present holder. */
-export const hasNewHolder = ({ metAtMs = 0, releasedAtMs = 0 } = {}) => releasedAtMs > metAtMs;
+export const hasNewHolder = (person) => (person?.releasedAtMs ?? 0) > (person?.metAtMs ?? 0);
 
 /** @returns {Trust} */
 export const noTrust = () => ({

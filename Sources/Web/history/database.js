@@ -126,7 +126,7 @@ export class Database {
                 const person = `${key}`.startsWith("person ") && (await result(records.get(key)));
                 const { verified, isAccepted, metAtMs } = person;
                 if (verified) records.put({ verified }, key);
-                else if (isAccepted) records.put({ metAtMs: metAtMs || 1 }, key);
+                else if (isAccepted || metAtMs) records.put({ metAtMs: metAtMs || 1 }, key);
                 else records.delete(key);
             }
             records.put({ upTo: await changes.own.retire() }, "kept");

@@ -230,7 +230,7 @@ def test_former_contacts_are_warned_and_talk_to_the_next_holder(nodes):
             reader.prints("has a new holder")
             for name, contact in (("writer", writer), ("reader", reader)):
                 contact.enter(f"new words of {name}")
-                contact.prints("This may be another person")
+                contact.prints("has a new holder")
                 contact.trust("ceo")
                 holder.prints(f"new words of {name}")
             holder.enter("/group Board writer", "first meeting")

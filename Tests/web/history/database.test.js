@@ -248,8 +248,9 @@ if (typeof document !== "undefined") {
         await save(database, [own(1, {}), { type: "progress", id: 1, fields: { tick: 2 } }, own(2, {})]);
         await save(database, [3, 4].map((n) => own(n, { type: "edit", about: idOf(1) })));
         await save(database, [received(5, { type: "waiting", text: "" })]);
+        await database.save(new Map([["person sam", { isAccepted: true }]]), []);
         for (let i = 0; i < 2; i++) await database.retire();
-        same([...(await database.load()).keys()], ["kept", "person jo"]);
+        same([...(await database.load()).keys()], ["kept", "person jo", "person sam"]);
         same((await database.entries("jonas")).map(({ refused, text, type }) => refused || text || type),
             ["message 1", "LOGGED_OUT", "lost", "event", "event"]);
     }));
