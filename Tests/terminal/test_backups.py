@@ -69,12 +69,13 @@ def test_a_device_saves_for_the_code_of_another_only_after_a_confirmation(scene)
     assert "roost recovery confirm" in scene.script("laptop", "save", code=1).stderr
     assert "Not saved" in scene.script("laptop", "status").stdout
     assert scene.laptop not in scene.script("phone", "list").stdout
-    scene.script("laptop", "confirm")
+    scene.script("laptop", "confirm", typed=scene.code)
     assert scene.laptop in scene.script("phone", "list").stdout
     # This is the state that release 0.7 leaves.
     scene.execute("ada-laptop", "DELETE FROM setting WHERE name = 'knownCode'")
     scene.script("laptop", "save")
     scene.script("phone", "new")
+    assert "was replaced" in scene.script("laptop", "confirm", typed=scene.code, code=1).stderr
     scene.script("laptop", "save", code=1)
 
 
@@ -97,6 +98,7 @@ def test_a_backup_is_named_before_it_goes_and_can_be_taken_over(scene):
 
 def test_a_recovery_names_the_backup_that_needs_an_earlier_code(scene):
     code = scene.script("laptop", "new").stdout
+    assert f"--without {scene.phone}" in scene.script("new", "use", "--remove-others", typed=code, code=1).stderr
     assert f"earlier code opens the backup of device {scene.phone}" in scene.script("new", "use", typed=code).stderr
     wrong = scene.script("new", "take-over", typed=code, code=1)
     assert "taken over: 0." in wrong.stdout and f"does not open the backup of device {scene.phone}" in wrong.stderr
@@ -120,7 +122,7 @@ def test_a_deletion_on_one_device_leaves_only_its_backup(scene):
     [sample] = re.findall(r"^had \w+\t(.*)", (build.ROOT / "Tests/released/records/settings").read_text(), re.MULTILINE)
     scene.execute("ada-laptop", "INSERT INTO payload (hash) VALUES (?)", message)
     scene.execute("ada-laptop", "INSERT INTO setting VALUES ('had ' || hex(?), ?)", message, sample.encode())
-    scene.script("laptop", "confirm")
+    scene.script("laptop", "confirm", typed=scene.code)
     assert "Messages restored: 1." in scene.script("new", "use", typed=scene.code).stdout
     assert "taken over: 1." in scene.script("laptop", "take-over", typed=scene.code).stdout
 
@@ -128,7 +130,7 @@ def test_a_deletion_on_one_device_leaves_only_its_backup(scene):
 def test_the_backup_of_a_stolen_device_can_be_left_out(scene):
     [[message]] = scene.execute("ada-phone", "SELECT hash FROM message WHERE text = ?", b"Early")
     scene.execute("ada-laptop", "INSERT INTO payload (hash) VALUES (?)", message)
-    scene.script("laptop", "confirm")
+    scene.script("laptop", "confirm", typed=scene.code)
     assert "has no backup" in scene.script("new", "use", "--without", 12345, typed=scene.code, code=1).stderr
     assert "Messages restored: 1." in scene.script("new", "use", "--without", scene.laptop, typed=scene.code).stdout
 

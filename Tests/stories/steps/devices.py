@@ -1,6 +1,7 @@
 """People link and lose devices, use recovery codes, and change passwords."""
 
 import json
+import re
 
 from operators.restoring.case import admin
 
@@ -25,8 +26,17 @@ def recovery(world, name, verb):
     account, device = world.model.holder(name), world.device(name)
     if verb == "save" and "recovery confirm" in device.run(account.home, "recovery", "status").stdout:
         # It saves too. Another device has made the code.
-        verb = "confirm"
+        return device.run(account.home, "recovery", "confirm", input=world.result(account, "code")).stdout
     return device.run(account.home, "recovery", verb, "--password", account.password).stdout
+
+
+def use_code(world, account, device, *options):
+    """Gives up the backups for earlier codes."""
+    result = device.run(account.home, "recovery", "use", *options, input=world.result(account, "code"), code=None)
+    if advice := re.search(r"add (--without \d+)", result.stderr):
+        use_code(world, account, device, *options, *advice[1].split())
+    else:
+        assert result.returncode == 0, result.stderr
 
 
 def require_take_back(world):
@@ -163,7 +173,7 @@ class UseCode(Step):
         lose_all(world, self.name)
         account, device = world.model.holder(self.name), world.new_device(self.name)
         options = ["--password", password(world.model.now), "--remove-others", *["--skip-damage"] * (not account.saved)]
-        device.run(account.home, "recovery", "use", *options, input=world.result(account, "code"))
+        use_code(world, account, device, *options)
         device.start(account.home)
         device.look()
         missing = sorted(text for text in world.saved_chats.get(account.saved, []) if not device.line(text))

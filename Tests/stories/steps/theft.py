@@ -3,7 +3,7 @@
 from ..access_checks import succeeds
 from ..device import Device
 from ..model import password
-from .devices import MakeCode, ResetPassword, TakeBack, UseCode, has_code, lose_all, require_take_back
+from .devices import MakeCode, ResetPassword, TakeBack, UseCode, has_code, lose_all, require_take_back, use_code
 
 STOLEN, RULE = "stolen horse", "a thief keeps nothing"
 
@@ -55,7 +55,6 @@ class StealDevice(StealPassword):
 
 class StealCode(StealPassword):
     def set_password(self, world, account):
-        words = "recovery", "use", "--password", STOLEN, "--remove-others"
         thief = Device(world, self.name, f"thief{world.model.now}")
-        thief.run(account.home, *words, input=world.result(account, "code"))
+        use_code(world, account, thief, "--password", STOLEN, "--remove-others")
         return thief

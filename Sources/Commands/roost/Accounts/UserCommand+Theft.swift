@@ -24,7 +24,8 @@ extension UserCommand {
             commandName: "take-back", abstract: "Lock a thief out of an account, and make a link for its owner.",
             discussion: """
                 Ends the password, all logins, the tie to single sign-on, the recovery code, reset links and \
-                invitations. Contacts and groups stay. The owner's code still opens the backups of chats. Without it, \
+                invitations. Contacts and groups stay. The owner's code still opens the backups of chats, \
+                unless the thief has replaced it. Without it, \
                 the owner needs a new identity, which cannot read the messages that wait.
                 """)
 

@@ -1,7 +1,7 @@
 import Foundation
 import RoostClient
 
-/// Names the backups that a command would delete or skip. A person is then asked, and a script goes on.
+/// Names the backups that a command would delete or skip. A person is then asked.
 struct BackupQuestions {
     let client: RoostClient
     let isAsking: Bool
@@ -44,6 +44,11 @@ struct BackupQuestions {
         var closed: [DeviceBackup] = all.filter { $0.needsEarlierCode && !selection.leftOut.contains($0.id) }
         for backup in closed { Output.warning("Only an earlier code opens the backup of \(backup.words).") }
         closed.removeAll { $0.device != nil && !removesOthers }
+        if let first = closed.first, !isAsking, !given.skipsDamage {
+            throw ChatFailure(
+                "your password is set, but a recovery would delete the backup of \(first.words). To type its code, "
+                    + "run this in a terminal without a pipe or a password. To give it up, add --without \(first.id)")
+        }
         for backup in closed { Output.warning(backup.deletion) }
         guard isAsking, all.contains(where: \.needsEarlierCode) else { return selection }
         while let code = oldCode(isFirst: selection.earlierCodes.isEmpty) { selection.earlierCodes.append(code) }

@@ -40,7 +40,7 @@ struct RecoveryCommand: AsyncParsableCommand {
 
         var selection: BackupSelection { BackupSelection(leftOut: Set(without), skipsDamage: skipDamage) }
 
-        func code() throws -> String {
+        static func code() throws -> String {
             let typed: String? =
                 isatty(STDIN_FILENO) == 1
                 ? getpass("Recovery code: ").map { String(cString: $0) }
@@ -68,15 +68,21 @@ struct RecoveryCommand: AsyncParsableCommand {
 
     struct Confirm: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "Save this device's chats for the code that you have made on another one.")
+            abstract: "Save this device's chats for the code that you have made on another one.",
+            discussion: "The code comes from standard input or a prompt.")
         @OptionGroup var options: Options
 
         func run() async throws {
             try await options.run { client in
                 guard await client.state == .ready else { throw ChatFailure.notLinked }
-                if let code = try await client.backupStatus().unconfirmedCode {
-                    try options.questions(for: client).confirm("Whoever has the code can read your chats. Is it yours?")
-                    try await client.confirmRecoveryCode(code)
+                if try await client.backupStatus().unconfirmedCode != nil {
+                    // A mere yes could mean the person's code, which a thief has replaced since.
+                    var nothing: BackupSelection = BackupSelection()
+                    nothing.shown = []
+                    _ = try await client.takeOver(nothing, code: try Reading.code())
+                    guard try await client.backupStatus().unconfirmedCode == nil else {
+                        throw ChatFailure("this code was replaced. If that was not you: roost recovery new")
+                    }
                 }
                 try await Save.save(client)
             }
@@ -91,7 +97,7 @@ struct RecoveryCommand: AsyncParsableCommand {
         @OptionGroup var reading: Reading
 
         func run() async throws {
-            let (code, given) = (try reading.code(), reading.selection)
+            let (code, given) = (try Reading.code(), reading.selection)
             try await options.run { client in
                 let (all, questions) = (try await client.backups(), options.questions(for: client))
                 try all.require(given.leftOut)
@@ -159,7 +165,7 @@ struct RecoveryCommand: AsyncParsableCommand {
 
         func run() async throws {
             let directory: DeviceDirectory = try await options.client.directory(of: options.user)
-            let code: String = try reading.code()
+            let code: String = try Reading.code()
             let password: String = try options.password("New password: ")
             try await ChatFailure.escaping {
                 try await RoostClient.resetPassword(
@@ -185,6 +191,9 @@ struct RecoveryCommand: AsyncParsableCommand {
                     print(try await client.recover(selection, code: code, removingOtherDevices: removeOthers).words)
                 } catch let failure as RoostClient.Failure where failure == .backupDamaged {
                     throw ChatFailure("\(failure). To restore the rest, add --skip-damage")
+                }
+                if !selection.leftOut.isEmpty {
+                    Output.warning("The next recovery reads what you have left out, unless you run: roost recovery new")
                 }
                 for device in try await client.devices() where !device.isCurrent {
                     print(

@@ -76,7 +76,14 @@ extension SlashCommand {
             SlashCommand("/logout", "delete the keys and the history of this device") { chat, _ in
                 let isLast = try await chat.client.devices().allSatisfy { $0.isCurrent == $0.isLinked }
                 if isLast {
-                    chat.note("This is your last device: you will need a new identity. /quit keeps your keys.")
+                    let need: String = await chat.client.hasRecoveryCode ? "your recovery code" : "a new identity"
+                    chat.note("This is your last device: you will need \(need). /quit keeps your keys.")
+                } else {
+                    do {
+                        try await chat.client.backUp()
+                    } catch {
+                        chat.note("What only this device has is in no backup: \(error.withAdvice)")
+                    }
                 }
                 await chat.nameLostBackups(remedy: "first confirm or replace the code: see roost recovery") {
                     $0.device?.isCurrent == true && $0.needsEarlierCode
@@ -88,6 +95,7 @@ extension SlashCommand {
                         try await chat.client.logOut(evenIfLastDevice: isLast)
                     } catch {
                         chat.isQuitting = false
+                        chat.note("The logout has failed.")
                         throw error
                     }
                 }
