@@ -9,13 +9,11 @@ extension RoostClient {
     public func backups() async throws(Failure) -> [DeviceBackup] { try await DeviceBackup.all(of: self) }
 
     /// On a linked device: adds the messages of the backups that the present or a replaced code opens. It changes no
-    /// message that is here, and no mark of trust. The present code counts as confirmed. Then call ``backUp()``.
+    /// message that is here, and no mark of trust. Then call ``backUp()``.
     public func takeOver(_ selection: BackupSelection, code: String) async throws(Failure) -> Recovery {
         guard state == .ready else { throw .notLinked }
         try await refreshKeys(of: try ownDevice().user)
         let opened: OpenedBackups = try await OpenedBackups(of: self, code: code, selection)
-        let keys: RecoveryKeys = try ownChain().keys(ofTypedCode: code)
-        if keys.isListed(in: try ownChain()) { try confirmRecoveryCode(keys.own.device.rawValue) }
         var added: Int = 0
         try step { step in
             added = try BackupRecords(step.history).takeOver(opened.records)

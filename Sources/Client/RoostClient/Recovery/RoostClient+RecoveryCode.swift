@@ -36,6 +36,12 @@ extension RoostClient {
         }
     }
 
+    /// The same by the code itself, which shows that no thief has replaced it. Call ``backupStatus()`` first.
+    public func confirmRecoveryCode(typed: String) throws(Failure) {
+        let keys: RecoveryKeys = try ownChain().keys(ofTypedCode: typed)
+        try confirmRecoveryCode(keys.isListed(in: try ownChain()) ? keys.own.device.rawValue : 0)
+    }
+
     /// Release 0.7 has stored only the code for which it has saved.
     func unconfirmedCode() throws(Failure) -> Device.ID? {
         guard let id = try ownChain().recoveryCode?.device.rawValue else { return nil }

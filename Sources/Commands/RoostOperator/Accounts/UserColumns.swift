@@ -40,7 +40,7 @@ struct UserColumns {
         guard places[.user] != nil else { return nil }
     }
 
-    /// The headings of columns that are not read, except those that an export adds.
+    /// The headings of columns that are not read, except the counts and times of an export.
     var ignored: [String] {
         keys.indices.filter { !places.values.contains($0) && !["", "created", "devices"].contains(keys[$0]) }
             .map { headings[$0] }

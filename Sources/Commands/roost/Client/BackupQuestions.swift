@@ -44,9 +44,10 @@ struct BackupQuestions {
         var closed: [DeviceBackup] = all.filter { $0.needsEarlierCode && !selection.leftOut.contains($0.id) }
         for backup in closed { Output.warning("Only an earlier code opens the backup of \(backup.words).") }
         closed.removeAll { $0.device != nil && !removesOthers }
-        if let first = closed.first, !isAsking, !given.skipsDamage {
+        if let first = closed.first, !isAsking {
             throw ChatFailure(
-                "your password is set, but a recovery would delete the backup of \(first.words). To type its code, "
+                "your password is set, but nothing is recovered and no device is removed: that would delete the "
+                    + "backup of \(first.words). To type its code, "
                     + "run this in a terminal without a pipe or a password. To give it up, add --without \(first.id)")
         }
         for backup in closed { Output.warning(backup.deletion) }

@@ -75,14 +75,14 @@ struct RecoveryCommand: AsyncParsableCommand {
         func run() async throws {
             try await options.run { client in
                 guard await client.state == .ready else { throw ChatFailure.notLinked }
-                if try await client.backupStatus().unconfirmedCode != nil {
-                    // A mere yes could mean the person's code, which a thief has replaced since.
-                    var nothing: BackupSelection = BackupSelection()
-                    nothing.shown = []
-                    _ = try await client.takeOver(nothing, code: try Reading.code())
-                    guard try await client.backupStatus().unconfirmedCode == nil else {
-                        throw ChatFailure("this code was replaced. If that was not you: roost recovery new")
-                    }
+                // A mere yes could mean the person's code, which a thief has replaced since.
+                let code: String = try Reading.code()
+                _ = try await client.backupStatus()
+                do {
+                    try await client.confirmRecoveryCode(typed: code)
+                } catch let failure as RoostClient.Failure where failure == .wrongRecoveryCode {
+                    throw ChatFailure(
+                        "this code was replaced, or is another's. If that was not you: roost recovery new")
                 }
                 try await Save.save(client)
             }
@@ -106,7 +106,9 @@ struct RecoveryCommand: AsyncParsableCommand {
                 if given.leftOut.isEmpty { selection.leftOut = try questions.stolen(among: all) }
                 let (words, isWhole): (String, Bool) = try await questions.takeOver(selection, code: code)
                 print(words)
-                guard isWhole else { throw ChatFailure("repeat this with the other code, or add --without DEVICE") }
+                guard isWhole else {
+                    throw ChatFailure("these backups need another code. Add --without DEVICE for those that are done")
+                }
             }
         }
     }
@@ -192,7 +194,9 @@ struct RecoveryCommand: AsyncParsableCommand {
                 } catch let failure as RoostClient.Failure where failure == .backupDamaged {
                     throw ChatFailure("\(failure). To restore the rest, add --skip-damage")
                 }
-                if !selection.leftOut.isEmpty {
+                if try await client.backups().contains(where: {
+                    selection.leftOut.contains($0.id) && !$0.needsEarlierCode
+                }) {
                     Output.warning("The next recovery reads what you have left out, unless you run: roost recovery new")
                 }
                 for device in try await client.devices() where !device.isCurrent {

@@ -82,7 +82,7 @@ extension SlashCommand {
                     do {
                         try await chat.client.backUp()
                     } catch {
-                        chat.note("What only this device has is in no backup: \(error.withAdvice)")
+                        chat.note("The backup was not saved: \(error.withAdvice)")
                     }
                 }
                 await chat.nameLostBackups(remedy: "first confirm or replace the code: see roost recovery") {

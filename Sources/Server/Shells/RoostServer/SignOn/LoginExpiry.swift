@@ -20,7 +20,7 @@ struct LoginExpiry: Service {
             var pause: Int = 10
             while true {
                 try await Task.sleep(for: .seconds(min(max(loginSeconds / 20, 1), pause)))
-                pause = await sweep() ? .max : min(pause, 300) * 2
+                pause = await sweep() ? .max : min(pause, loginSeconds) * 2
             }
         }
         try await keep([rounds])
