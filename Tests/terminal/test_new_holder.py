@@ -53,6 +53,17 @@ def test_a_send_waits_for_trust_and_a_stranger_does_not(node, person, stack, tmp
     bob.roost("send", "sam", "no second question")
 
 
+def test_an_edit_for_the_former_holder_is_refused(node, person, stack, tmp_path):
+    former = Device("sam", node, tmp_path / "former", stack)
+    Device("bob", node, tmp_path, stack).roost("send", "sam", "hello")
+    former.roost("listen", "--count", 1)
+    give_out_again(node, "sam")
+    ready(person("sam", node))
+    chat = person("bob", node, registers=False)
+    chat.enter("/to sam", "/edit payslip")
+    chat.prints("your change of #")
+
+
 def test_a_message_that_has_waited_for_the_former_holders_keys_waits_on(node, person):
     nodes.register(node, "sam")
     bob = ready(person("bob", node))

@@ -68,6 +68,11 @@ export async function sealDrafts(state, isPaused, post) {
             post(draft, { body, kind: "CONTROL" });
             continue;
         }
+        // An edit has the text of a message that the former holder got.
+        if (hasNewHolder(state.people.get(draft.to)) && readContent(draft.json).type === "edit") {
+            refuseCopy(state, draft.id);
+            continue;
+        }
         // Keys overtake the messages that wait for them.
         const queue = `${draft.to} ${!draft.only}`;
         // The deletions of the backlog reach the copies one step after it.

@@ -3,7 +3,7 @@
 import { takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
 import { agreeToPerson, takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
 import { takeRecovery } from "../../../Sources/Web/device/recovery.js";
-import { compose } from "../../../Sources/Web/device/sending.js";
+import { compose, sealDrafts } from "../../../Sources/Web/device/sending.js";
 import { State } from "../../../Sources/Web/device/state.js";
 import { trustOf } from "../../../Sources/Web/device/trust.js";
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
@@ -53,6 +53,18 @@ for (const [name, meet] of Object.entries(meetings)) {
         }
     });
 }
+
+test("identities: an edit for the former holder is refused, also behind a message that waits", async () => {
+    const state = await newState();
+    state.nowMs = 1;
+    compose(state, "erin", { type: "text", text: "payslip" });
+    compose(state, "erin", { type: "edit", about: new Uint8Array(16), text: "payslip" });
+    await answer(state, await newIdentity(), 2);
+    state.link.isOnline = true;
+    Object.defineProperty(state, "isListed", { value: true });
+    await sealDrafts(state, () => false, () => {});
+    same(state.updates.filter(({ type }) => type === "refused").length, 1);
+});
 
 test("identities: nothing waits for who has met only the present holder", async () => {
     const state = await newState();

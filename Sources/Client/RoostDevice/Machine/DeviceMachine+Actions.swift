@@ -43,6 +43,8 @@ extension DeviceMachine {
             case .unplaced(let id): step.history.append(.unplaced(id))
             case .undeliverable(let draft, let to) where to.isGroup:
                 step.history.append(.refused(draft, .notAMember, text: "you are not in this group"))
+            case .undeliverable(let draft, let to) where to.user.map(encryption.hasNewHolder) == true:
+                step.history.append(.refused(draft, .unknownUser, text: "the name \(to) has a new holder"))
             case .undeliverable(let draft, let to):
                 step.history.append(.refused(draft, .unknownUser, text: "no account named \(to)"))
             case .show(let message):

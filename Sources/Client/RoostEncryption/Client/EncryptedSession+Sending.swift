@@ -88,6 +88,7 @@ extension EncryptedSession {
         for draft in drafts where draft.posted == nil && !draft.isReport && !held.contains(draft.to) {
             guard let other = draft.to.user, people[other]?.holder.holds(draft) != true else { continue }
             switch readiness(of: draft, to: other, now: now) {
+            case _ where people[other]?.holder.bars(draft) == true: refuse(draft)
             case .ready where link.paused.contains(draft.to): held.insert(draft.to)
             case .ready: if !post(draft, to: other, now: now, random: &random) { held.insert(draft.to) }
             // The person's agreement to another identity would not let a copy go.

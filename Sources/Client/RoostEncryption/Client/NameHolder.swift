@@ -26,7 +26,10 @@ struct NameHolder: Equatable, Sendable {
     }
 
     /// Whether a draft to this name waits for the user. A copy does not: it has lost its reader, and is refused.
-    func holds(_ draft: Draft) -> Bool { isNew && draft.isComposed && draft.turn != .again }
+    func holds(_ draft: Draft) -> Bool { isNew && draft.isComposed && draft.turn != .again && !bars(draft) }
+
+    /// An edit has the text of a message that the former holder got, and the user cannot withdraw it.
+    func bars(_ draft: Draft) -> Bool { if isNew, case .edit = Content(draft.content.bytes) { true } else { false } }
 
     mutating func agree() { metAt = max(metAt, releasedAt) }
 }

@@ -31,7 +31,7 @@ extension UserCommand {
         static let configuration = CommandConfiguration(
             commandName: "release", abstract: "Give the name of a deleted account out again.",
             discussion: """
-                The name leaves everybody's contacts. People who knew it are warned of its next owner.
+                The name leaves everybody's contacts. Devices that have written to it warn of its next owner.
 
                 It also frees the name of somebody who had moved into a region that is now unlinked. That name leaves \
                 its groups too.
