@@ -227,8 +227,16 @@ class Tab:
             self.page.keyboard.press(key)
 
     def until(self, expression):
+        def value():
+            try:
+                return self.page.evaluate(expression)
+            except playwright.Error as error:
+                if "because of a navigation" not in error.message:
+                    raise
+                return None
+
         # Playwright's own waiting needs eval, which the page forbids.
-        return until(expression, lambda: self.page.evaluate(expression))
+        return until(expression, value)
 
     def go(self, path):
         self.page.evaluate("""path => new Promise((done) => {
