@@ -35,7 +35,8 @@ extension ClusterProcessTests {
             try #require(try await node.request(.DELETE, "/v1/media/\(id)").status == 204)
             // The answer waits for two owners, and the third is enough for a reader.
             try await wait(for: "all owners to delete the file") {
-                try await node.request(.GET, "/v1/media/\(id)").status == 404
+                // The deletion would break a longer answer.
+                try await node.request(.GET, "/v1/media/\(id)", headers: ["Range": "bytes=0-0"]).status == 404
             }
         }
 
