@@ -61,7 +61,7 @@ def test_an_edit_for_the_former_holder_is_refused(node, person, stack, tmp_path)
     ready(person("sam", node))
     chat = person("bob", node, registers=False)
     chat.enter("/to sam", "/edit payslip")
-    chat.prints("your change of #")
+    chat.prints("your change of a message: the name sam has a new holder")
 
 
 def test_a_message_that_has_waited_for_the_former_holders_keys_waits_on(node, person):

@@ -77,7 +77,8 @@ struct RecoveryCommand: AsyncParsableCommand {
                 guard await client.state == .ready else { throw ChatFailure.notLinked }
                 // A mere yes could mean the person's code, which a thief has replaced since.
                 let code: String = try Reading.code()
-                _ = try await client.backupStatus()
+                let status: RoostClient.BackupStatus = try await client.backupStatus()
+                guard status.hasCode else { throw ChatFailure(status.words) }
                 do {
                     try await client.confirmRecoveryCode(typed: code)
                 } catch let failure as RoostClient.Failure where failure == .wrongRecoveryCode {
@@ -194,9 +195,11 @@ struct RecoveryCommand: AsyncParsableCommand {
                 } catch let failure as RoostClient.Failure where failure == .backupDamaged {
                     throw ChatFailure("\(failure). To restore the rest, add --skip-damage")
                 }
-                if try await client.backups().contains(where: {
-                    selection.leftOut.contains($0.id) && !$0.needsEarlierCode
-                }) {
+                if !selection.leftOut.isEmpty,
+                    try await client.backups().contains(where: {
+                        selection.leftOut.contains($0.id) && !$0.needsEarlierCode
+                    })
+                {
                     Output.warning("The next recovery reads what you have left out, unless you run: roost recovery new")
                 }
                 for device in try await client.devices() where !device.isCurrent {
