@@ -55,6 +55,8 @@ export class ClientSession {
     #isPinged = false;
     #heardAtMs = 0;
     #attempts = 0;
+    #connectedAtMs = 0;
+    #wasReplaced = false;
     /** @type {number | null} */
     #byeMs = null;
     #hello;
@@ -108,7 +110,7 @@ export class ClientSession {
         this.#link = "greeting";
         this.#inbox.restart();
         this.#byeMs = null;
-        this.#heardAtMs = nowMs;
+        this.#connectedAtMs = this.#heardAtMs = nowMs;
         this.#isPinged = false;
         return [write({ hello: this.#hello })];
     }
@@ -120,9 +122,12 @@ export class ClientSession {
      * @param {string} text
      * @returns {Action[]}
      */
-    disconnected(code, text) {
+    disconnected(code, text, nowMs = Infinity) {
         if (this.#link === "stopped") return [];
-        if (finalCodes.includes(code)) {
+        // An earlier session of this device can outlive its socket, and then replace this one.
+        const triesAgain = code === 4003 && nowMs < this.#connectedAtMs + 120_000 && !this.#wasReplaced;
+        if (this.#link !== "offline") this.#wasReplaced = triesAgain;
+        if (finalCodes.includes(code) && !triesAgain) {
             this.#link = "stopped";
             return [{ type: "stop", code, text }];
         }

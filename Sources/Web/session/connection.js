@@ -57,7 +57,7 @@ export class Connection {
         socket.onclose = ({ code, reason }) => {
             if (!isCurrent()) return;
             this.#socket = null;
-            this.tell((session) => session.disconnected(code, reason));
+            this.tell((session, nowMs) => session.disconnected(code, reason, nowMs));
         };
     }
 

@@ -212,8 +212,16 @@ test("a connection that is never welcomed ends", () => {
 test("a silent connection is aborted, and a replaced one stays closed", () => {
     const session = online();
     same(kinds(session.wake(silenceMaxMs)), ["abort"]);
-    same(kinds(session.disconnected(4003, "connected elsewhere")), ["stop"]);
+    same(kinds(session.disconnected(4003, "connected elsewhere", 120_000)), ["stop"]);
     same(session.connected(0), []);
+});
+
+test("a young connection is opened again after a replacement, but only once", () => {
+    const session = online();
+    same(kinds(session.disconnected(4003, "", 1)), ["reconnect"]);
+    session.disconnected(1006, "", 2);
+    session.connected(3);
+    same(kinds(session.disconnected(4003, "", 4)), ["stop"]);
 });
 
 test("frames keep names of digits, and refuse numbers beyond range", () => {

@@ -58,6 +58,8 @@ public struct ClientSession: Sendable {
     var watchRetryAt: Instant?
     /// The last typing notice.
     var typed: (to: Address, at: Instant)?
+    private var connectedAt: Instant?
+    private var wasReplaced: Bool = false
 
     /// Silence after which a ping is sent.
     public static let pingAfter = TimeSpan.seconds(25)
@@ -110,6 +112,7 @@ public struct ClientSession: Sendable {
         link = .greeting
         for index in state.inbound.indices { state.inbound[index].ackDue = 0 }
         byeHint = nil
+        connectedAt = now
         lastReceivedAt = now
         pingedAt = nil
         actions.append(.write(.hello(.init(window: window, client: client))))
@@ -119,7 +122,12 @@ public struct ClientSession: Sendable {
     public mutating func disconnected(_ end: SocketEnd, now: Instant, into actions: inout [Action]) {
         guard link != .stopped else { return }
         link = .offline
-        if let reason = ClientSession.stopReason(of: end) {
+        let reason: StopReason? = ClientSession.stopReason(of: end)
+        // An earlier session of this device can outlive its socket, and then replace this one.
+        let isYoung: Bool = connectedAt.map { now < $0 + .seconds(120) } ?? false
+        let triesAgain: Bool = reason == .replaced && isYoung && !wasReplaced
+        if connectedAt.take() != nil { wasReplaced = triesAgain }
+        if let reason, !triesAgain {
             link = .stopped
             return actions.append(.stop(reason))
         }

@@ -160,7 +160,7 @@ extension World {
         case .write(let frame): devices[device].outbound.append(frame)
         case .request(let request): devices[device].requests.append(request)
         case .reconnect(let wait): devices[device].connectAt = nodes.now + wait
-        // A session that has ended unnoticed can replace the next one. Then the person starts the client again.
+        // Two sessions that have ended unnoticed can replace two in a row. Then the person starts the client again.
         case .stop(.replaced) where nodes.canReorder: break
         case .stop(let reason) where !devices[device].isDoomed: violate(.liveness, "\(name(device)) stops: \(reason)")
         default: break

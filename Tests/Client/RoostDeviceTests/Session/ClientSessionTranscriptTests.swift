@@ -265,9 +265,20 @@ import Testing
         #expect(client.wake() == [.abort])
     }
 
+    @Test func `only a young connection is opened again after a replacement, and only once`() {
+        let replaced = SocketEnd.closed(code: CloseCode.sessionReplaced.rawValue, reason: "")
+        var (young, old) = (Client.online(), Client.online())
+        #expect(young.lose(replaced) != [.stop(.replaced)])
+        _ = young.lose()
+        #expect(!young.connect().isEmpty)
+        #expect(young.lose(replaced) == [.stop(.replaced)])
+        old.now = old.now + .seconds(120)
+        #expect(old.lose(replaced) == [.stop(.replaced)])
+    }
+
     @Test(arguments: [
         (CloseCode.unauthenticated, ClientSession.StopReason.loggedOut("why")), (.deviceRemoved, .loggedOut("why")),
-        (.sessionReplaced, .replaced), (.protocolError, .faulty("why")), (.tooBig, .faulty("why")),
+        (.protocolError, .faulty("why")), (.tooBig, .faulty("why")),
     ])
     func `some close codes stop the client for good`(code: CloseCode, reason: ClientSession.StopReason) {
         var client = Client.online()
