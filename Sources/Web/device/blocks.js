@@ -13,12 +13,15 @@ const lastBlock = (state, user, atMs = Infinity) =>
     state.self.blocks?.filter((block) => block.user === user && block.startMs <= atMs).at(-1);
 
 /** @param {State} state @param {string} user */
-const blocksNow = (state, user) => !!lastBlock(state, user) && !lastBlock(state, user)?.endMs;
+function blocksAt(state, user, atMs = Infinity) {
+    const last = lastBlock(state, user, atMs);
+    return !!last && (!last.endMs || atMs < last.endMs);
+}
 
 /** @param {State} state @param {any} receipt A blocked reader's ticks wait for its keys, which may show a loss. */
 export function checkReceipt(state, receipt) {
     const { reader } = receipt;
-    if (!blocksNow(state, reader)) return receipt;
+    if (!blocksAt(state, reader)) return receipt;
     state.link.receipts.set(reader, [...state.link.receipts.get(reader) ?? [], receipt].slice(-200));
     fetchKeys(state, reader);
     return { ...receipt, deliveredUpTo: 0, readUpTo: 0 };
@@ -26,7 +29,7 @@ export function checkReceipt(state, receipt) {
 
 /** @param {State} state @param {string} chat A person who has lost their devices. A block drops their reports. */
 export function noteLostDevices(state, chat) {
-    if (blocksNow(state, chat)) state.updates.push({ type: "beyondRepair", chat });
+    if (blocksAt(state, chat)) state.updates.push({ type: "beyondRepair", chat });
 }
 
 /** @param {State} state @param {import("./state.js").Block[]} more It keeps as many as fit into one message. */
@@ -50,6 +53,21 @@ export function noteBlock(state, user, isBlocked, atMs) {
 }
 
 /**
+ * Adds what the nodes' list shows and no device has told. That never pushes a known entry out.
+ *
+ * @param {State} state
+ * @param {string[]} blocked
+ * @param {number} startMs When it asked. A change that crosses the request is later, and so wins.
+ */
+export function followBlocks(state, blocked, startMs) {
+    const { blocks = [] } = state.self;
+    const news = [...new Set([...blocked, ...blocks.map(({ user }) => user)])]
+        .filter((user) => blocked.includes(user) !== blocksAt(state, user, startMs)).slice(0, 200 - blocks.length)
+        .map((user) => ({ user, startMs, endMs: blocked.includes(user) ? undefined : startMs }));
+    if (news.length > 0) addBlocks(state, news);
+}
+
+/**
  * A message shows the end of a block of which no device has told, unless it was on its way at the start.
  *
  * @param {State} state
@@ -66,7 +84,4 @@ export function noteArrival(state, { author, atMs }) {
  * @param {State} state
  * @param {import("./state.js").Incoming} incoming
  */
-export function wasBlocked(state, { place, body }) {
-    const last = lastBlock(state, place.author, noteOf(body));
-    return !!last && noteOf(body) < (last.endMs ?? Infinity);
-}
+export const wasBlocked = (state, { place, body }) => blocksAt(state, place.author, noteOf(body));

@@ -9,7 +9,7 @@ import { fetchGroup, fetchKeys, outdate } from "./fetching.js";
 import { meet, takeLostIdentities } from "./going-back.js";
 import { neededForGroup, takeEvent, takeWarning } from "./groups.js";
 import { takeVerified } from "./keys.js";
-import { keepUnread, resend, showInstead, takeResent } from "./repair.js";
+import { keepUnread, linkedAtMs, resend, showInstead, takeResent } from "./repair.js";
 import { idOf, report, takeReport } from "./reports.js";
 import { openFromGroup, senderKeyOf, takeGroupKeys } from "./sender-keys.js";
 import { openSlot } from "./slots.js";
@@ -194,8 +194,7 @@ export async function apply(state, { place, device, kind, to }, content, message
     const writer = { user: place.author, device };
     // The thief of a removed device must not decide whom this one trusts.
     const isOwn = writer.user === state.user && (await state.chain(state.user)).devices.has(device);
-    const { unlistedAtMs = -Infinity, linkedByMs = Infinity, clockMs } = state.self;
-    if (content.type === "second turn") content.startMs = Math.min(unlistedAtMs + clockMs, linkedByMs);
+    if (content.type === "second turn") content.startMs = linkedAtMs(state);
     // The history sees every type, because it may have a line that waits for the message.
     if (kind !== "CONTROL" || content.type !== "unknown") state.show(place, content, message);
     if (content.type === "group keys") {

@@ -37,6 +37,10 @@ export function keepUnread(state, incoming, message) {
     state.unread.set(id, { id, incoming, message, tries: 0, nextTryMs: state.nowMs + waitMs });
 }
 
+/** @param {State} state When this device was linked, by the nodes' clock. */
+export const linkedAtMs = ({ self: { unlistedAtMs = -Infinity, linkedByMs = Infinity, clockMs } }) =>
+    Math.min(unlistedAtMs + clockMs, linkedByMs);
+
 /**
  * Shows a line in the place of a message that the person would have seen. Its author is told of a loss.
  *
@@ -47,7 +51,12 @@ export function keepUnread(state, incoming, message) {
  */
 export function showInstead(state, incoming, type, message) {
     const { place, kind, isEarly } = incoming;
-    if (kind !== "CONTROL" && !(isEarly && state.isSeen(place))) state.show(place, { type }, message);
+    const startMs = linkedAtMs(state);
+    // A restored group hands out its unfinished messages again, with their first times and without a list.
+    const mayBeEarlier = isGroup(place.chat) && place.atMs < startMs
+        && state.self.restores?.some(({ restoredAtMs }) => restoredAtMs > startMs);
+    const content = mayBeEarlier ? { type, mayBeEarlier } : { type };
+    if (kind !== "CONTROL" && !(isEarly && state.isSeen(place))) state.show(place, content, message);
     else if (type === "waiting" && !kind) state.updates.push({ type: "keepPlace", place, about: message });
     if (type === "lost" && message) report(state, incoming, states.lost, message);
 }

@@ -5,7 +5,7 @@ import { begun, changed, entryOf, isPlaceholder } from "./entry.js";
 import { setLifetime } from "./lifetimes.js";
 import { streamOf } from "./store.js";
 import { hasTwoTicks } from "./ticks.js";
-import { result } from "./transaction.js";
+import { collect, result } from "./transaction.js";
 import { answerLatest, goneKey, showsGap } from "./witness.js";
 import { isBarred, isOpenToMembers } from "./writers.js";
 
@@ -61,6 +61,9 @@ export class Messages {
         // What a backup has brought needs no repair.
         if (had === "restored" && type === "waiting") this.#removals.forgetCopy(message.author, message.message);
         if (had) return type === "text" || type === "file" ? this.#move(message) : undefined;
+        if (message.content.mayBeEarlier && await this.#isPassed(message)) {
+            return void this.#payloads.put(true, `< ${ofAuthor}`);
+        }
         await this.#add(message);
         if (type === "waiting" || type === "lost") return;
         this.#payloads.put(true, ofAuthor);
@@ -68,6 +71,13 @@ export class Messages {
         const early = await result(this.#payloads.get(key));
         if (early) this.#payloads.delete(key);
         for (const change of early?.changes ?? []) await this.#change(change);
+    }
+
+    /** @param {Message} message Whether it has no line, and a later one of its author has. The account had it then. */
+    async #isPassed({ chat, author, atMs, message }) {
+        if ((await this.#store.named(message, chat)).length > 0) return false;
+        const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([chat, 0], [chat, Infinity]), "prev");
+        return (await collect(cursor, 1, (one) => one.author === author && one.message && one.atMs > atMs)).length > 0;
     }
 
     /**

@@ -1,5 +1,5 @@
 import { Refusal } from "../api/api.js";
-import { noteBlock, tellBlocks } from "../device/blocks.js";
+import { followBlocks, noteBlock, tellBlocks } from "../device/blocks.js";
 import { Device } from "../device/device.js";
 import { forget } from "../device/repair.js";
 import { addToReport, readLimits } from "../device/reports.js";
@@ -65,8 +65,14 @@ export async function lead({ account, database, api, node, share, term, socket, 
             return true;
         },
         tell(action) {
-            if (action.type === "drained") failed.splice(0).forEach(transfer);
-            if (action.type === "drained") void readers.ask();
+            if (action.type === "drained") {
+                failed.splice(0).forEach(transfer);
+                void readers.ask();
+                const askedAtMs = Math.floor(device.state.nowMs + device.state.self.clockMs);
+                api.get("blocks").then(
+                    ({ blocked }) => connection.do(({ state }) => followBlocks(state, blocked, askedAtMs)),
+                    (error) => console.info("The nodes have not listed the blocks.", error));
+            }
             if (action.type === "drained" || (action.type === "trust" && action.trust.repairs)) {
                 repairs = repairs.then(() => commands.repairGroups()).catch(fail);
             }

@@ -1,7 +1,7 @@
 // A device goes on with the sample of its settings.
 
 import { readFileSync } from "node:fs";
-import { wasBlocked } from "../../../Sources/Web/device/blocks.js";
+import { followBlocks, wasBlocked } from "../../../Sources/Web/device/blocks.js";
 import { incomingOf } from "../../../Sources/Web/device/receiving.js";
 import { withNote } from "../../../Sources/Web/encryption/body.js";
 import { followRestore } from "../../../Sources/Web/session/restores.js";
@@ -24,6 +24,9 @@ scenario("settings: those of a restore and a block open", async () => {
     const isRefused = (/** @type {number} */ atMs) =>
         wasBlocked(state, incomingOf(state, { from, body: withNote(Uint8Array.of(1, 1, 1), atMs) }));
     same([startMs - 1, startMs, endMs].map(isRefused), [false, true, false]);
+    followBlocks(state, [from], endMs + 10);
+    followBlocks(state, [], endMs + 20);
+    same([9, 10, 19, 20].map((ms) => isRefused(endMs + ms)), [false, true, true, false]);
 
     // This backup has her last change.
     await mira.commands.knowRestore();

@@ -72,6 +72,13 @@ if (typeof document !== "undefined") {
         same(await texts(database), [3, 8, 4, 6, 7, 11].map((n) => `message ${n}`));
     }));
 
+    test("a later device skips what a restored group hands out again", () => withDatabase(async (database) => {
+        const again = (/** @type {number} */ n) => received(n, { type: "waiting", mayBeEarlier: true }, { atMs: n });
+        await save(database, [again(2), received(3, undefined, { atMs: 3 }), ...[1, 2, 4].map(again)]);
+        await save(database, [1, 2, 4].map((n) => received(n)));
+        same(await texts(database), [2, 3, 4].map((n) => `message ${n}`));
+    }));
+
     test("a repaired message without a line takes the place that was kept", () => withDatabase(async (database) => {
         const [{ place }, { message }] = received(1);
         await save(database, [{ type: "keepPlace", place, about: message?.message }, received(2)]);

@@ -59,6 +59,7 @@ extension History {
     /// Takes an entry without a payload, or with one that cannot be read.
     package func receive(entry body: Message.Body, hash: MessageID? = nil, _ arrival: Arrival) throws {
         let isRead = try advance(arrival.position, in: arrival.conversation).isRead
+        if let hash { try EarlierMessages(self).receive(unreadable: hash, arrival) }
         if let hash, try hasRead(hash) || EarlierMessages(self).contains(hash, arrival) { return }
         let placeholder = try hash.flatMap { try self.placeholder(for: $0, arrival) }
         let id = try placeholder ?? insert(hash: hash, arrival)

@@ -79,7 +79,7 @@ package final class History {
         }
     }
 
-    func setValue(_ value: (any Encodable)?, named name: String) throws {
+    package func setValue(_ value: (any Encodable)?, named name: String) throws {
         if let value {
             try run("INSERT OR REPLACE INTO setting VALUES (?, ?)", [name, try History.json(value)])
         } else {

@@ -66,22 +66,6 @@ extension RoostClient {
         for mark in marks.compactMap(delivery) where !mark.key.isCopy { machine?.markRead(upTo: mark) }
     }
 
-    func fetchUnreadCounts() async throws(Failure) {
-        struct Unread: Decodable {
-            struct Entry: Decodable {
-                let with: String
-                let unread: Int
-            }
-            let conversations: [Entry]
-        }
-        // Without another device, this one knows best.
-        guard machine?.encryption.keys.ownChain.readers.count ?? 0 > 1, try !unreadMessages(limit: 1).isEmpty,
-            let last = try messages(in: nil, limit: 1).first
-        else { return }
-        let counts = try await request(.GET, "/v1/unread", as: Unread.self).conversations.map { ($0.with, $0.unread) }
-        try step { try $0.history.limitUnread(to: Dictionary(counts, uniquingKeysWith: max), upTo: last.id) }
-    }
-
     // MARK: Backups
 
     /// Writes the history into a new file, without this device's keys and without disappearing or unsent messages.

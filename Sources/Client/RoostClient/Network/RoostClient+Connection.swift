@@ -120,21 +120,10 @@ extension RoostClient {
         }
     }
 
-    /// Fetches what no frame repeats: the groups, and what the person has read on other devices.
     func catchUp() {
         network.catchingUp?.cancel()
         guard network.link != nil else { return }
-        network.catchingUp = Task {
-            while !Task.isCancelled {
-                do throws(Failure) {
-                    try await repairGroups()
-                    _ = try await groups()
-                    return try await fetchUnreadCounts()
-                } catch {
-                    _ = await RoostClient.sleep(.seconds(10))
-                }
-            }
-        }
+        network.catchingUp = Task { await CatchUp.run(self) }
     }
 }
 

@@ -42,9 +42,7 @@ struct EarlierMessages {
     }
 
     func receive(_ turn: SecondTurn, _ arrival: Arrival) throws {
-        guard let local = try history.value(Int64.self, named: EarlierMessages.startName) else { return }
-        let limit: Int64 = try history.value(Int64.self, named: EarlierMessages.limitName) ?? .max
-        let start: Int64 = try min(limit, local + history.nodeTime - history.now)
+        guard let start = try start() else { return }
         let marks: String = "FROM setting WHERE name GLOB 'earlier *'"
         if try history.numbers("SELECT count(*) \(marks)").first ?? 0 >= EarlierMessages.marksMax {
             try history.run("DELETE \(marks)")
@@ -58,6 +56,26 @@ struct EarlierMessages {
                 try history.setValue(true, named: name(message.id, arrival))
             }
         }
+    }
+
+    /// A restored group hands out its unfinished messages again, with their first times and without a list. If this
+    /// device has a later one of the author, then the account had this one.
+    func receive(unreadable hash: MessageID, _ arrival: Arrival) throws {
+        let later: String = """
+            SELECT 1 FROM message WHERE conversation = ? AND author = ? AND time > ? AND hash IS NOT NULL LIMIT 1
+            """
+        guard Address(arrival.conversation)?.isGroup == true, let start = try start(), arrival.time < start,
+            try Restores(history).hasOne(after: start), try !isKnown(hash, arrival),
+            try !history.rows(later, [arrival.conversation, arrival.author, arrival.time]).isEmpty
+        else { return }
+        try history.setValue(true, named: name(hash, arrival))
+    }
+
+    /// When the device was linked, by the nodes' clock.
+    private func start() throws -> Int64? {
+        guard let local = try history.value(Int64.self, named: EarlierMessages.startName) else { return nil }
+        let limit: Int64 = try history.value(Int64.self, named: EarlierMessages.limitName) ?? .max
+        return try min(limit, local + history.nodeTime - history.now)
     }
 
     /// A line that waits for the message counts too, so that the copy fills it.

@@ -42,6 +42,8 @@ struct Restores {
 
     private var known: [Known] { get throws { try history.value([Known].self, named: Restores.knownName) ?? [] } }
 
+    func hasOne(after time: Int64) throws -> Bool { try known.contains { !$0.isOfGoneRegion && $0.end > time } }
+
     /// Whether a request changes the account, its devices or its groups at the person's wish.
     static func isChange(_ method: HTTPMethod, _ path: String) -> Bool {
         method != .GET && !path.hasSuffix("/push") && !["/v1/me/prekey", "/v1/me/backup"].contains(path)

@@ -30,6 +30,14 @@ public struct BlockTimes: Equatable, Sendable {
         return BlockTimes(entries + [Entry(user: user, start: start, end: isBlocked ? nil : start)])
     }
 
+    /// Adds what the nodes' list of a time shows and no device has told. That never pushes a known entry out.
+    public func following(_ blocked: Set<String>, at time: UInt64) -> BlockTimes {
+        let news: [Entry] = blocked.union(entries.map(\.user)).sorted()
+            .filter { blocked.contains($0) != contains($0, at: time) }
+            .map { Entry(user: $0, start: time, end: blocked.contains($0) ? nil : time) }
+        return BlockTimes(entries + news.prefix(Content.listMax - entries.count))
+    }
+
     /// Whether a person was blocked at a time.
     public func contains(_ user: String, at time: UInt64) -> Bool {
         entries.last { $0.user == user && $0.start <= time }.map { $0.end.map { time < $0 } ?? true } ?? false

@@ -1,0 +1,29 @@
+import RoostClient
+import RoostCore
+import RoostEncryption
+import Testing
+
+struct EarlierMessagesTests {
+    /// The device was linked in minute 5. Each message is named after its minute.
+    @Test(arguments: [(Int64(9), ["2", "3", "4"]), (1, ["2", "3", "1", "4"])])
+    func `a later device skips what a restored group hands out again`(restore: Int64, shown: [String]) throws {
+        let (history, group) = (try TestHistory(), TestHistory.group)
+        let hashes = (0...4).map { _ in MessageID.random() }
+        try history.run {
+            try $0.setValue(history.now + 5 * 60_000, named: "unlistedAt")
+            try $0.setValue([["start": 1, "end": history.now + restore * 60_000, "generation": 1]], named: "lostTimes")
+        }
+        func wait(_ minute: Int) throws {
+            let arrival = history.arrival(in: group, minute: UInt64(minute))
+            try history.run { try $0.receive(entry: .waiting, hash: hashes[minute], arrival) }
+        }
+        func open(_ minute: Int) throws {
+            try history.receive(.text("\(minute)"), in: group, minute: UInt64(minute), hash: hashes[minute])
+        }
+        try wait(2)
+        try open(3)
+        for minute in [1, 2, 4] { try wait(minute) }
+        for minute in [1, 2, 4] { try open(minute) }
+        #expect(try history.texts() == shown)
+    }
+}
