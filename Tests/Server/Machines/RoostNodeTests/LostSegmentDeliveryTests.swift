@@ -51,6 +51,20 @@ import Testing
         #expect(cluster.messages.contains(.reply(GatewayReply(token: 5, kind: .replicated))))
     }
 
+    @Test mutating func `a late answer does not stand in for a subscription that a damaged owner refuses`() throws {
+        cluster.setLinks(of: 2, areUp: true)
+        let bob = try cluster.connect("bob", node: 2)
+        let found = cluster.messages.first {
+            if case .request(let request) = $0, case .subscribe = request.kind { true } else { false }
+        }
+        let (subscription, gateway) = (try #require(found), cluster.ids[2])
+        loseSegment(isReported: true)
+        cluster.messages = []
+        cluster.act(at: 0) { $0.peerSent(subscription, from: gateway, now: $1, into: &$2) }
+        let refusal = GatewayReply(token: bob.token, kind: .stale(epoch: cluster.ring.epoch))
+        #expect(cluster.messages.contains(.reply(refusal)))
+    }
+
     /// Connects the reader for some seconds. Returns the messages before `drained`; `nil` if it did not come.
     private mutating func backlog(at node: Int) throws -> [StreamNumber]? {
         backlog(of: try cluster.connect("bob", node: node))

@@ -54,7 +54,10 @@ extension ReplicaMachine {
     {
         let slot: Slot = request.slot
         guard isQuarantined(slot) else { return true }
-        guard let token = request.kind.token, token.part == .restorer else { return false }
+        guard let token = request.kind.token else { return false }
+        // The gateway may have counted a late answer to an earlier subscription for this one.
+        if case .subscribe = request.kind { actions.reply(.stale(epoch: ring?.epoch ?? 0), token: token, to: peer) }
+        guard token.part == .restorer else { return false }
         missing.noteDamagedOwner(of: slot, isBlind: token.isOfBlindOwner)
         // Only the owner that can name a message can record that both have lost it, so it must end first. After a
         // restart it would otherwise find the other one whole, and take the message for one that was never `sent`.

@@ -129,7 +129,7 @@ package struct Subscriptions: Sendable {
         return nil
     }
 
-    /// Handles an owner that uses another version of the slot.
+    /// Handles an owner that uses another version of the slot, or is repairing it.
     mutating func stale(
         _ token: GatewayToken, by owner: NodeID, epoch: Epoch, _ sessions: inout Sessions, _ view: GatewayView,
         now: Instant
@@ -190,8 +190,7 @@ package struct Subscriptions: Sendable {
         return nil
     }
 
-    /// Subscribes a session again at owners that may have forgotten it, and retries until they answer. An owner that is
-    /// repairing the slot does not answer, and one with a different ring may not.
+    /// Subscribes a session again at owners that may have forgotten it, and retries until they take it.
     private mutating func subscribeAgain(
         _ token: GatewayToken, at places: UInt8, _ sessions: inout Sessions, _ view: GatewayView, _ now: Instant,
         _ actions: inout [ShardAction]
