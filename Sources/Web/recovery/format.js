@@ -58,16 +58,36 @@ export async function sealHead(head, own, code, published) {
  * @param {import("./code.js").RecoveryKeys} keys
  * @returns {Promise<Head>}
  */
-export async function openHead(bytes, writer, chain, { prekey }) {
+export async function openHead(bytes, writer, chain, keys) {
     const entry = chain.entries.find((one) => isSame(one.subarray(33, 41), u64(writer)));
     if (!entry) throw new Refused("device", "its writer is not in the chain");
+    return await openHeadBy(bytes, [entry], keys);
+}
+
+/** @param {Uint8Array} entry Of a chain. */
+export const deviceOf = (entry) => new Reader(entry.subarray(33)).u64();
+
+/**
+ * @param {Uint8Array} bytes
+ * @param {Uint8Array[]} entries The first is trusted. Each adds the device that signs the next, the last the writer.
+ * @param {import("./code.js").RecoveryKeys} keys
+ * @returns {Promise<Head>}
+ */
+export async function openHeadBy(bytes, entries, { own, prekey }) {
+    let [entry] = entries;
+    for (const next of entries.slice(1)) {
+        if (next[32] !== 1) throw new Refused("chain", "an entry adds no device");
+        await checkSignature(entry.slice(41, 73), next.slice(-64), "Roost 1 entry", next.slice(0, -64));
+        entry = next;
+    }
     const body = bytes.slice(0, -64);
     await checkSignature(entry.slice(41, 73), bytes.slice(-64), label, body);
     const start = body.slice(0, 1121);
     const reader = new Reader(start);
     if (reader.u8() !== format) throw new Refused("format", "a newer app has written it");
     const secrets = join(await dh(prekey.agree, reader.take(32)), await decapsulate(prekey.kem, reader.take(1088)));
-    return parse(await unseal(await headKey(secrets, chain.user, writer), body.subarray(start.length), start));
+    const key = await headKey(secrets, own.user, deviceOf(entry));
+    return parse(await unseal(key, body.subarray(start.length), start));
 }
 
 /** @param {string} _ @param {unknown} value Other clients would refuse a whole part for half of a surrogate pair. */

@@ -1,9 +1,9 @@
 import { Refusal } from "../api/api.js";
-import { fromBase64, isSame } from "../encryption/bytes.js";
+import { fromBase64, isSame, toBase64, utf8 } from "../encryption/bytes.js";
 import { isRecoveryCode, isSameDevice } from "../encryption/chain.js";
 import { readContent } from "../encryption/content.js";
 import { fileId } from "../encryption/file.js";
-import { unseal } from "../encryption/primitives.js";
+import { sha256, sign, unseal } from "../encryption/primitives.js";
 import { fetchStored } from "../files/download.js";
 import { setLifetime } from "../history/lifetimes.js";
 import { preferences } from "../history/local-store.js";
@@ -14,8 +14,9 @@ import { saveChoice, savedChoice } from "../languages/choice.js";
 import { t } from "../languages/text.js";
 import { keysOf, readCode, wrongCode } from "./code.js";
 import { changeChain, publishPrekey } from "./entries.js";
-import { merge, openHead, parse } from "./format.js";
+import { deviceOf, merge, openHead, openHeadBy, parse } from "./format.js";
 import { bytesOfId } from "./saving.js";
+import { checkHead, checkPart } from "./shapes.js";
 
 // A new device takes the place of the lost ones.
 
@@ -28,6 +29,14 @@ import { bytesOfId } from "./saving.js";
  * @property {string[]} devices The backup of a stolen one could delete or change the messages of the others.
  * @property {string} oldCode As typed, or empty.
  * @property {boolean} skipsDamage
+ */
+/**
+ * One version of a device's backup.
+ *
+ * @typedef {object} Source
+ * @property {string} device
+ * @property {string} head
+ * @property {(bytes: Uint8Array) => Promise<import("./format.js").Head>} open
  */
 
 const fileBytesMax = 16 * 1024 * 1024;
@@ -88,12 +97,59 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
  * @param {Selection} selection
  */
 export async function takeOver(home, selection) {
-    const { client } = home;
-    const chain = await client.ownChain();
-    const records = merge((await loadBackups(home, chain, [], selection)).backups.map((backup) => backup.records));
+    const { backups } = await loadBackups(home, await home.client.ownChain(), [], selection);
+    await addMissing(home, merge(backups.map((backup) => backup.records)));
+}
+
+/**
+ * The retired versions that a code opens, by the linking of their devices and the oldest first. Then the present ones.
+ *
+ * @param {Home} home
+ * @param {string} typed
+ */
+export async function versionsFor({ api, client }, typed) {
+    const [code, chain, { own }] = [await readCode(typed), await client.ownChain(), await client.forBackup()];
+    const keys = await keysOf(code, own.user, chain.heads[1]);
+    const signature = toBase64(await sign(keys.own.signingKey, "Roost 1 retired", utf8(`${own.device}`)));
+    /** @type {Source[]} */
+    const sources = [];
+    for (const backup of (await api.post("me/backup/retired", { code: `${keys.own.device}`, signature })).backups) {
+        const entries = backup.entries.map((/** @type {string} */ entry) => fromBase64(entry, 177));
+        // The keys depend on the first entry, so the server cannot begin with one of its own.
+        const former = await keysOf(code, own.user, await sha256(entries[0]));
+        const device = `${deviceOf(entries.at(-1))}`;
+        for (const { head } of backup.versions) {
+            sources.push({ device, head, open: (bytes) => openHeadBy(bytes, entries, former) });
+        }
+    }
+    return [...sources, ...sourcesOf((await api.get("me/backup")).backups, chain, [keys])];
+}
+
+/**
+ * Takes over the latest version of each device, and returns the number of its messages. With `readsAll`, no deletion in
+ * a backup counts, and the oldest text of a message does.
+ *
+ * @param {Home} home
+ * @param {Source[]} versions In the order of `versionsFor`.
+ * @param {Selection & { readsAll: boolean }} selection
+ */
+export async function takeOverVersions(home, versions, { devices, skipsDamage, readsAll }) {
+    const latest = new Map(versions.map((one) => [one.device, one]));
+    const chosen = (readsAll ? versions : [...latest.values()]).filter(({ device }) => devices.includes(device));
+    const { backups } = await loadSources(home, chosen, skipsDamage, readsAll);
+    const seen = new Set();
+    const isFirst = (/** @type {Saved} */ { chat, id }) => chat && !(id && seen.has(id)) && seen.add(id);
+    const records = merge(backups.map((backup) => (readsAll ? backup.records.filter(isFirst) : backup.records)));
+    await addMissing(home, records);
+    return records.filter(({ content }) => content).length;
+}
+
+/** @param {Home} home @param {Saved[]} records */
+async function addMissing({ client }, records) {
+    const { user } = (await client.forBackup()).own;
     await client.share(client.database.change(async (changes, transaction) => {
         const last = await result(transaction.objectStore("entries").openKeyCursor(null, "prev"));
-        await addRecords(changes, transaction, records.filter(({ chat }) => chat), chain.user, Number(last?.key ?? 0));
+        await addRecords(changes, transaction, records.filter(({ chat }) => chat), user, Number(last?.key ?? 0));
     }));
 }
 
@@ -144,15 +200,37 @@ async function addRecords(changes, transaction, records, user, upTo) {
  * @param {import("./code.js").RecoveryKeys[]} codes
  * @param {Selection} selection
  */
-async function loadBackups({ api }, chain, codes, { devices, oldCode, skipsDamage }) {
+async function loadBackups(home, chain, codes, { devices, oldCode, skipsDamage }) {
     /** @type {{ device: string, code: string, head: string }[]} */
-    const listed = (await api.get("me/backup")).backups.slice(-8)
+    const listed = (await home.api.get("me/backup")).backups.slice(-8)
         .filter((/** @type {any} */ { device }) => devices.includes(device));
     const old = oldCode ? [await keysOf(await readCode(oldCode), chain.user, chain.heads[1])] : [];
-    const keysFor = (/** @type {string} */ code) => [...codes, ...old].find(({ own }) => code === `${own.device}`);
-    if (oldCode && !listed.every(({ code }) => keysFor(code))) {
+    const sources = sourcesOf(listed, chain, [...codes, ...old]);
+    if (oldCode && sources.length < listed.length) {
         throw new Refusal("", t("the old code does not open all chosen backups"));
     }
+    return loadSources(home, sources, skipsDamage);
+}
+
+/**
+ * @param {{ device: string, code: string, head: string }[]} listed
+ * @param {import("../encryption/chain.js").Chain} chain
+ * @param {import("./code.js").RecoveryKeys[]} codes
+ * @returns {Source[]}
+ */
+const sourcesOf = (listed, chain, codes) => listed.flatMap(({ device, code, head }) => {
+    const keys = codes.find(({ own }) => code === `${own.device}`);
+    return keys ? [{ device, head, open: (bytes) => openHead(bytes, BigInt(device), chain, keys) }] : [];
+});
+
+/**
+ * @param {Home} home
+ * @param {Source[]} sources
+ * @param {boolean} skipsDamage
+ * @param {boolean} [readsAll] Keeps the order, and reads a part of several versions once.
+ */
+async function loadSources({ api }, sources, skipsDamage, readsAll) {
+    const read = new Set();
     let isDamaged = false;
     /** @template T @param {string} id @param {(bytes: Uint8Array) => Promise<T>} open */
     const load = async (id, open) => {
@@ -166,19 +244,18 @@ async function loadBackups({ api }, chain, codes, { devices, oldCode, skipsDamag
         return undefined;
     };
     const backups = [];
-    for (const { device, code, head: id } of listed) {
-        const keys = keysFor(code);
-        if (!keys) continue;
-        const head = await load(id, (bytes) => openHead(bytes, BigInt(device), chain, keys));
+    for (const source of sources) {
+        const head = await load(source.head, (bytes) => source.open(bytes).then(checkHead));
         if (!head) continue;
         /** @type {Saved[][]} */
         const parts = [];
-        for (const part of head.parts) {
+        for (const part of head.parts.filter(({ id }) => !read.has(id))) {
             const open = (/** @type {Uint8Array} */ bytes) => unseal(fromBase64(part.key), bytes, new Uint8Array());
-            parts.push(await load(part.id, (bytes) => open(bytes).then(parse)) ?? []);
+            parts.push(await load(part.id, (bytes) => open(bytes).then(parse).then(checkPart)) ?? []);
+            if (readsAll && parts.at(-1)?.length) read.add(part.id);
         }
-        backups.push({ ...head, device, records: parts.flat() });
+        backups.push({ ...head, device: source.device, records: parts.flat() });
     }
     if (isDamaged && !skipsDamage) throw new Refusal("BACKUP_DAMAGED", "the server has changed the backup");
-    return { backups: backups.sort((a, b) => b.savedAtMs - a.savedAtMs), isDamaged };
+    return { backups: readsAll ? backups : backups.sort((a, b) => b.savedAtMs - a.savedAtMs), isDamaged };
 }

@@ -2,7 +2,7 @@ import { fromBase64, toBase64, toHex, utf8 } from "../../../Sources/Web/encrypti
 import { appendAll, emptyChain, isSameDevice } from "../../../Sources/Web/encryption/chain.js";
 import { entriesOf, savedOf } from "../../../Sources/Web/history/transfer.js";
 import { keysOf, readCode, setPassword } from "../../../Sources/Web/recovery/code.js";
-import { cut, merge, openHead, parse } from "../../../Sources/Web/recovery/format.js";
+import { cut, merge, openHead, openHeadBy, parse } from "../../../Sources/Web/recovery/format.js";
 import { holds, same, test } from "../suite.js";
 import { hex, load } from "../vectors.js";
 
@@ -38,6 +38,8 @@ test("the head of a backup opens only unchanged, and as that of its writer", asy
     const [head, writer] = [hex(vector.head), BigInt(vector.writer)];
     same(await openHead(head, writer, chain, keys), JSON.parse(vector.json));
     same(await refusal(openHead(head, keys.own.device, chain, keys)), "signature");
+    const [first] = chain.entries;
+    same(await refusal(openHeadBy(head, [first, first.slice().fill(0, 0, 32)], keys)), "signature");
     head[1130] ^= 1;
     same(await refusal(openHead(head, writer, chain, keys)), "signature");
 });

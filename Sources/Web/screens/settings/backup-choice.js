@@ -1,9 +1,9 @@
 import { toast } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { choice, field } from "../../elements/parts.js";
-import { Reader } from "../../encryption/bytes.js";
 import { isRecoveryCode } from "../../encryption/chain.js";
 import { t } from "../../languages/text.js";
+import { deviceOf } from "../../recovery/format.js";
 import { takeOver } from "../../recovery/restoring.js";
 import { deviceTitle, list } from "../../wording/words.js";
 import { longCodeInput } from "../login/proof.js";
@@ -12,6 +12,9 @@ import { longCodeInput } from "../login/proof.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {{ device: string, title: string, isRemoved: boolean, needsOldCode: boolean }} Backup */
+
+/** @param {import("../../encryption/chain.js").Chain} chain Its removed devices count too. */
+export const linkedInOrder = ({ entries }) => [...new Set(entries.map(deviceOf))].filter((id) => !isRecoveryCode(id));
 
 /**
  * Devices are numbered in the order of their linking. Unlike names and times, a thief cannot change that.
@@ -24,8 +27,7 @@ export async function backupsOf({ api, client }) {
     if (backups.length === 0) return [];
     /** @type {[{ devices: { device: string, name: string }[] }, import("../../encryption/chain.js").Chain]} */
     const [{ devices }, chain] = await Promise.all([api.get("devices"), client.ownChain()]);
-    const ids = new Set(chain.entries.map((entry) => new Reader(entry.subarray(33)).u64()));
-    return [...ids].filter((id) => !isRecoveryCode(id)).flatMap((id, i) => {
+    return linkedInOrder(chain).flatMap((id, i) => {
         const backup = backups.find((/** @type {any} */ { device }) => device === `${id}`);
         if (!backup) return [];
         const login = chain.devices.has(id) && devices.find(({ device }) => device === `${id}`);
@@ -38,9 +40,11 @@ export async function backupsOf({ api, client }) {
 /** @param {Backup[]} backups */
 const titles = (backups) => list(backups.map(({ title }) => title));
 
+const grace = () => t("For 14 days, their code can still bring the chats back, in Settings, Recovery.");
+
 /** @param {Backup[]} lost */
-export const drawDeletion = (lost) => lost.length > 0
-    && make("p", { class: "hint no" }, t("This deletes the backups of: {devices}.", { devices: titles(lost) }));
+export const drawDeletion = (lost) => lost.length > 0 && make("p", { class: "hint no" },
+    t("This deletes the backups of: {devices}.", { devices: titles(lost) }), " ", grace());
 
 /** @param {Backup[]} others Of devices that may be lost although they are still listed. */
 export const drawWaiting = (others) => others.length > 0 && make("p", { class: "hint no" },
@@ -85,7 +89,8 @@ export class BackupChoice {
                 : []),
             ...(lost.length > 0 ? [
                 make("p", { class: "hint no" },
-                    t("Without your old code you lose the backups of: {devices}.", { devices: titles(lost) })),
+                    t("Without your old code you lose the backups of: {devices}.", { devices: titles(lost) }),
+                    " ", grace()),
                 field(t("Old recovery code"), /** @type {any} */ (this.#oldCode),
                     t("Do not keep the chats of a stolen device: they may be forged.")),
                 without,

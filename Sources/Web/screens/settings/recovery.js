@@ -3,14 +3,16 @@ import { openDialog, openForm, toast } from "../../elements/dialogs.js";
 import { icon, make } from "../../elements/make.js";
 import { action, button, choice, field, section } from "../../elements/parts.js";
 import { t, tCount } from "../../languages/text.js";
-import { createCode, setPassword } from "../../recovery/code.js";
+import { createCode } from "../../recovery/code.js";
 import { adoptCode } from "../../recovery/entries.js";
 import { recover } from "../../recovery/restoring.js";
 import { backupState } from "../../recovery/saving.js";
 import { clock, explain, fullDate, size } from "../../wording/words.js";
-import { askPassword, longCodeInput, passwordField, signOnOf } from "../login/proof.js";
+import { askPassword, longCodeInput, signOnOf } from "../login/proof.js";
 import { saveAs } from "../media/file-loading.js";
 import { BackupChoice, backupsOf, drawDeletion, drawWaiting } from "./backup-choice.js";
+import { choosePassword, confirmCode } from "./code-proof.js";
+import { askForOldChats } from "./old-chats.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {import("./backup-choice.js").Backup} Backup */
@@ -27,7 +29,8 @@ export async function recoveryPage(home, reload) {
         backupsOf(home).then(ask, (error) => toast(explain(error)));
     const act = withBackups((all) => showNewCode(home, all, reload));
     const renew = action({ symbol: "key", text: code ? t("Replace the code") : t("Make a code"), act });
-    if (!code) return [section(t("Recovery code"), [renew], hint), password];
+    const old = action({ symbol: "again", text: t("Bring back lost chats"), act: () => askForOldChats(home) });
+    if (!code) return [section(t("Recovery code"), [renew, old], hint), password];
     const end = withBackups((all) => askPassword(api, {
         title: t("Turn recovery off?"), deed: t("Turn it off"), act: (proof) => client.removeDevice(code, proof),
         text: t("Your code stops working, and the server deletes your backup. The chats on your devices stay."),
@@ -35,11 +38,11 @@ export async function recoveryPage(home, reload) {
     }));
     return [
         section(t("Recovery code"), [
-            renew,
+            renew, old,
             action({ symbol: "trash", text: t("Turn recovery off"), isBad: true, act: end }),
         ], hint),
         client.trust.isCodeUnknown ? section(t("Another device has made a recovery code"),
-            [action({ symbol: "key", text: t("It is mine"), act: () => client.knowCode(code) })],
+            [action({ symbol: "key", text: t("It is mine"), act: () => confirmCode(home) })],
             `${t("Whoever has the code can read your chats. If that was not you, replace it.")} `
                 + t("Until you decide, this device saves no backup."))
             : await drawBackup(home, reload),
@@ -74,7 +77,7 @@ const save = (home, reload) =>
  * @param {Backup[]} all
  * @param {() => void} reload
  */
-async function showNewCode(home, all, reload) {
+export async function showNewCode(home, all, reload) {
     const backups = new BackupChoice(all.filter(({ isRemoved }) => isRemoved));
     const code = await createCode();
     const shown = code.replace(/.{4}(?=.)/g, "$& ");
@@ -103,20 +106,6 @@ async function showNewCode(home, all, reload) {
             await backups.takeOver(home);
             await adoptCode(home, code, password);
             await save(home, reload);
-        },
-    });
-}
-
-/** @param {Home} home */
-function choosePassword({ api, client }) {
-    const next = passwordField(t("New password"), "password", "new-password");
-    openForm({
-        title: t("Choose a new password"), deed: t("Set the password"),
-        content: [next.element, client.trust.code && make("p", { class: "hint" },
-            t("For three days you can then neither change your recovery code nor delete your account."))],
-        save: async () => {
-            await setPassword(api, (await client.forBackup()).own, next.value());
-            toast(t("Password changed"));
         },
     });
 }
@@ -159,6 +148,7 @@ function tellResult({ savedAtMs, count }) {
             { date: fullDate(savedAtMs), time: clock(savedAtMs) }),
     ] : [t("The server has no usable backup of your chats. Tell the people who run it.")];
     lines.push(t("Messages that came meanwhile appear as soon as their senders are online."));
+    lines.push(t("If chats are missing, choose “Bring back lost chats” in Settings, Recovery."));
     const dialog = openDialog(t("Your account is back"), ...lines.map((line) => make("p", { class: "soft" }, line)),
         make("div", { class: "btns" }, button(t("Done"), () => dialog.close(), "btn main")));
 }

@@ -30,10 +30,10 @@ export class SettingsPage extends Pane {
     }
 
     draw() {
-        const { notifier, client: { trust }, isAway } = this.home;
+        const { notifier, client: { trust }, isAway, watch } = this.home;
         const state = JSON.stringify(
             [notifier.state, notifier.hasPush, trust.devices, trust.newDevices, trust.code, trust.isCodeUnknown,
-                isAway]);
+                isAway, this.name === "theft" && [watch.mark, watch.known.logins]]);
         if (state === this.#state) return;
         this.#state = state;
         void this.attempt(() => this.#show());
@@ -55,6 +55,7 @@ export class SettingsPage extends Pane {
             case "privacy": return this.#privacy(await api.get("me"));
             case "devices": return devicesPage(this.home, reload);
             case "recovery": return (await import("./recovery.js")).recoveryPage(this.home, reload);
+            case "theft": return (await import("../theft/guide.js")).theftPage(this.home, reload);
             case "notifications": return notificationsPage(notifier, reload);
             case "storage": return storagePage(reload);
             case "blocked": return [this.#blocked((await api.get("blocks")).blocked)];
@@ -126,6 +127,8 @@ export class SettingsPage extends Pane {
             title: t("Delete your account?"), deed: t("Delete it for good"),
             text: t("Your chats in this browser are deleted too. Only the people who run the server can give your user "
                 + "name out again. What others have received stays with them."),
+            more: [make("p", { class: "hint" },
+                t("The server keeps encrypted backups of your chats for 14 more days, in case of a theft."))],
             act: (password) => this.home.deleteAccount(password),
         });
     }
