@@ -34,6 +34,8 @@ def opens(world, region, owner, kind, made):
             return succeeds(Device(world, owner.name, f"code{made}").run(region, *words, input=secret, code=None))
         case "password":
             line, body = "POST /v1/sessions", {"name": owner.name, "password": password(made)}
+        case "sign-on":
+            line, body = "POST /v1/sessions", {"name": owner.name, "password": world.sign_on.ticket(site, secret)}
         case "token":
             line, body = "GET /v1/me", None
         case "reset link":
@@ -44,7 +46,7 @@ def opens(world, region, owner, kind, made):
             line, body = f"POST /v1/groups/{world.results[owner.born]}/preview", {"secret": secret}
     answer = world.route(site, line, body, secret if kind == "token" else None)
     assert answer.status in (200, 201, 401, 403, 404), f"{line} answers {answer.status} {answer.text}"
-    if kind == "password" and answer.status == 201:
+    if kind in ("password", "sign-on") and answer.status == 201:
         world.route(site, "DELETE /v1/sessions", token=answer.json()["token"]).ok()
     return answer.status < 300
 

@@ -23,6 +23,8 @@ class Owner:
         return [grant for grant, is_open in self.grants.items() if is_open and grant[0] == kind]
 
     def end(self, *kinds):
+        if "password" in kinds:
+            kinds += ("sign-on",)
         self.grants.update({grant: False for grant in self.grants if grant[0] in kinds})
 
     def renew(self, kind, now):

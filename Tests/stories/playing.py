@@ -11,6 +11,7 @@ from harness.waiting import PATIENCE
 
 from . import access_checks, message_checks
 from .model import NAMES
+from .provider import SignOn
 from .step import Declined
 from .steps.accounts import Enable
 from .steps.devices import NewIdentity, UseCode
@@ -45,6 +46,8 @@ def begin(world, story):
     kinds = [step.kind for step in story]
     if "upgrade" in kinds:
         world.release = os.environ.get("TESTED_OLDER_NODE", world.roost)
+    if "connect_sign_on" in kinds:
+        world.sign_on = SignOn(world, world.sites["europe"].port + 90)
     # Regions need cluster version 9.
     world.begin(is_older="upgrade" in kinds and "link_region" not in kinds[:kinds.index("upgrade")])
 

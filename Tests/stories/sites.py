@@ -57,6 +57,10 @@ class Site:
     def add_node(self, *options):
         folder, seed = tempfile.mkdtemp(dir=self.world.folder), f"127.0.0.1:{self.port + 1}"
         settings = [*SETTINGS, "--cluster-key", str(self.world.key)]
+        if self.world.sign_on:
+            # The provider sends people back to the page.
+            settings.remove("--no-web")
+            settings += [*self.world.sign_on.settings, "--public-url", f"http://127.0.0.1:{self.port}"]
         node = nodes.Node(self.world.roost, folder, len(self.nodes), self.port, seed, settings)
         self.arguments[node] = node.command[1:]
         self.world.callback(node.kill)

@@ -31,7 +31,7 @@ class World(contextlib.ExitStack):
         self.key = self.folder / "cluster.key"
         port = self.enter_context(network.free_ports())
         self.sites = {region: Site(self, port + 40 * place) for place, region in enumerate(REGIONS)}
-        self.model = Model()
+        self.model, self.sign_on = Model(), None
         self.ahead, self.clock_words = datetime.timedelta(), ["env", "-i"]
         # These are by the time of the step. A result is a token, a code, a group's id or the like.
         self.devices, self.results, self.saved_chats = {}, {}, {}

@@ -1,4 +1,4 @@
-"""An OpenID Connect provider over HTTPS that insists on PKCE, and issues wrong tokens on request."""
+"""An OpenID Connect provider that insists on PKCE, and issues wrong tokens on request."""
 
 import atexit
 import base64
@@ -31,9 +31,9 @@ def new_key(algorithm):
 class Provider(http.server.ThreadingHTTPServer):
     daemon_threads = False
 
-    def __init__(self, port, certificate):
+    def __init__(self, port, certificate=None):
         super().__init__(("127.0.0.1", port), Handler)
-        self.issuer = f"https://localhost:{port}/realm/"
+        self.issuer = f"https://localhost:{port}/realm/" if certificate else f"http://127.0.0.1:{port}/realm/"
         self.metadata = {
             "issuer": self.issuer, "authorization_endpoint": f"{self.issuer}login?tenant=1",
             "token_endpoint": f"{self.issuer}token", "jwks_uri": f"{self.issuer}keys",
@@ -41,9 +41,10 @@ class Provider(http.server.ThreadingHTTPServer):
         self.user_infos = {}
         self.grants, self.numbers, self.is_down = {}, itertools.count(), False
         self.rotate("RS256")
-        self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        self.tls.load_cert_chain(*certificate)
-        self.socket = self.tls.wrap_socket(self.socket, server_side=True)
+        if certificate:
+            self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            self.tls.load_cert_chain(*certificate)
+            self.socket = self.tls.wrap_socket(self.socket, server_side=True)
         threading.Thread(target=self.serve_forever, daemon=True).start()
         atexit.register(self.stop)
 
