@@ -1,3 +1,4 @@
+import { toBase64 } from "../encryption/bytes.js";
 import { groupOf, minute, second } from "./state.js";
 
 // When to ask the nodes for the keys of an account or the members of a group.
@@ -25,8 +26,21 @@ export function fetchKeys(state, user) {
     fetching.set(user, isAsked);
     if (isAsked) return;
     refetchAtMs.delete(user);
-    const path = `users/${encodeURIComponent(user)}/keys?from=${knownEntries(state, user)}`;
+    const path = `users/${encodeURIComponent(user)}/keys?from=${knownEntries(state, user)}&proofs=true`;
     state.request("GET", path, undefined, (outcome) => state.takers.keys(state, user, outcome));
+}
+
+/**
+ * Uploads entries of the own chain, with the proofs that the nodes have accepted them before.
+ *
+ * @param {State} state
+ * @param {number} from
+ * @param {Uint8Array[]} entries
+ * @param {(outcome: import("./state.js").Outcome) => void} take
+ */
+export function putEntries(state, from, entries, take) {
+    const proofs = entries.flatMap((entry) => state.self.proofs?.[toBase64(entry.subarray(32, 41))] ?? []);
+    state.request("PUT", `me/keys/${from}`, { entries: entries.map(toBase64), proofs }, take);
 }
 
 /**

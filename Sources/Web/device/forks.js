@@ -1,4 +1,4 @@
-import { fromBase64, isSame, toBase64 } from "../encryption/bytes.js";
+import { fromBase64, isSame } from "../encryption/bytes.js";
 import {
     append,
     appendAll,
@@ -13,7 +13,7 @@ import {
     signerOf,
 } from "../encryption/chain.js";
 import { Refused } from "../encryption/refused.js";
-import { fetchKeys } from "./fetching.js";
+import { fetchKeys, putEntries } from "./fetching.js";
 import { isGroup, minute } from "./state.js";
 
 // A chain that does not continue the stored one. A server that has lost entries shows it, and so does one that lies.
@@ -97,8 +97,7 @@ async function repeatRemovals(state, shown, devices) {
     if (!shown.devices.has(state.own.device) || !state.mayRepeat(`removals ${length}`, minute)) return;
     let chain = shown;
     for (const device of devices) chain = await append(chain, await makeEntry(chain, state.own, device));
-    const entries = chain.entries.slice(length).map(toBase64);
-    state.request("PUT", `me/keys/${length}`, { entries }, () => fetchKeys(state, state.user));
+    putEntries(state, length, chain.entries.slice(length), () => fetchKeys(state, state.user));
 }
 
 /**

@@ -74,6 +74,7 @@ async function takeKeys(state, user, answer) {
         return lackKeys(state, user);
     }
     state.link.failed.delete(user);
+    if (answer.proofs) state.changeSelf({ proofs: { ...state.self.proofs, ...answer.proofs } });
     const { metAtMs = 0, releasedAtMs = 0 } = state.people.get(user) ?? {};
     // The backlog may show that another device of this account has written to the former holder.
     if (answer.releasedAtMs && metAtMs > releasedAtMs && state.link.isOnline && state.link.drainedAtMs === undefined) {
@@ -263,9 +264,10 @@ function forgetIdentity(state, user) {
     for (const [name, { ownKey }] of state.groups.entries) {
         if (ownKey?.holders.some(isTheirs)) state.groups.change(name, { ownKey: undefined });
     }
-    const { isAccepted, talkedAtMs, identities, checkedAfterMs, metAtMs, releasedAtMs } = state.people.get(user) ?? {};
+    const { isAccepted, talkedAtMs, identities, checkedAfterMs, metAtMs, releasedAtMs, isAssumed } =
+        state.people.get(user) ?? {};
     state.people.set(user, { isAccepted, talkedAtMs, identities, checkedAfterMs, isOutdated: true });
-    if (releasedAtMs) state.people.change(user, { metAtMs, releasedAtMs });
+    if (releasedAtMs) state.people.change(user, { metAtMs, releasedAtMs, isAssumed });
     fetchKeys(state, user);
 }
 

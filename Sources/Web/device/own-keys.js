@@ -5,7 +5,7 @@ import { createPrekey, isPrekeyDue } from "../encryption/prekey.js";
 import { tellBlocks } from "./blocks.js";
 import { copyLifetimeMs } from "./copies.js";
 import { write } from "./drafts.js";
-import { fetchKeys, fetchLater } from "./fetching.js";
+import { fetchKeys, fetchLater, putEntries } from "./fetching.js";
 import { second } from "./state.js";
 
 // What a device does by itself about its account's chain and its prekey.
@@ -26,9 +26,9 @@ export const firstEntry = async ({ own }) => makeEntry(await emptyChain(own.user
  */
 export async function uploadChain(state, from) {
     const { entries } = await state.chain(state.user);
-    const missing = entries.length > 0 ? entries.slice(from, from + 64) : [await firstEntry(state)];
+    const missing = entries.length > 0 ? entries.slice(from, from + 48) : [await firstEntry(state)];
     state.link.isUploadingChain = true;
-    state.request("PUT", `me/keys/${from}`, { entries: missing.map(toBase64) }, ({ code }) => {
+    putEntries(state, from, missing, ({ code }) => {
         state.link.isUploadingChain = false;
         (code ? fetchLater : fetchKeys)(state, state.user);
     });

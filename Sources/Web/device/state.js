@@ -87,6 +87,7 @@ export const inParts = (items, size) =>
  * @property {boolean} [hasGoneBack] The server has lost the last of them, and the user has not agreed to another one.
  * @property {number} [metAtMs] A time at which the person whom the user means had the name.
  * @property {number} [releasedAtMs] The latest release of the name that the server has shown.
+ * @property {boolean} [isAssumed] The first keys were from after a release, and the user has agreed to nothing.
  * @property {number} [checkedAfterMs] The restore after which the server last answered for the account.
  * @property {{ chain: Chain, undoesRemoval: boolean }} [offered] Another chain of this identity. It waits for the user.
  * @property {bigint[]} [ended] The devices and codes whose removal is only in chains that were replaced.
@@ -122,6 +123,7 @@ export const inParts = (items, size) =>
  * @property {import("../encryption/prekey.js").OwnPrekey[]} prekeys
  * @property {{ code: string, endsAtMs: number, answer?: Uint8Array }} [linking]
  * @property {Uint8Array} [recovered] The identity that a recovery code has shown to be genuine.
+ * @property {Record<string, string>} [proofs] That the nodes have accepted the own chain's entries, by verb and device.
  * @property {number} [unlistedAtMs] When it last connected before it was linked, by its own clock.
  * @property {number} [linkedByMs] The nodes' time of its first `sent`, or of the first message of its account to itself.
  * @property {string} [knownCode] The id of the recovery code that the person has made, used or confirmed here.

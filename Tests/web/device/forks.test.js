@@ -10,6 +10,7 @@ import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
 import { Commands } from "../../../Sources/Web/session/commands.js";
 import { same, test } from "../suite.js";
+import { load } from "../vectors.js";
 
 const devices = new Map();
 
@@ -136,8 +137,10 @@ test("forks: a device whose loss the person has agreed to counts as removed", as
 test("forks: a device repeats the lost removals of its account, which ends the wait of a contact", async () => {
     const [own, contact] = [await knowing("1+2 1-2", await device("1")), await knowing("1+2 1-2")];
     const shown = await chainOf("1+2 1+3");
+    own.changeSelf(await load("../released/records/browser-proofs"));
     for (const state of [own, contact]) await show(state, shown);
-    const { entries } = /** @type {any[]} */ (own.actions).find(({ path }) => path === "me/keys/3").body;
+    const { entries, proofs } = /** @type {any[]} */ (own.actions).find(({ path }) => path === "me/keys/3").body;
+    same(proofs, ["0gb6vr96it6vJXZl9TNlxESQ"]);
     const mended = await appendAll(shown, entries.map((/** @type {string} */ entry) => fromBase64(entry)));
     for (const state of [own, contact]) await show(state, mended);
     same([standing(own), standing(contact)], [["", "forked"], ["13", false]]);
