@@ -28,7 +28,10 @@ extension RoostClient {
 
     /// Changes the password. All devices stay logged in.
     public func changePassword(from old: String, to new: String) async throws(Failure) {
-        try await request(.PUT, "/v1/me/password", ["password": old, "newPassword": new])
+        let body: [String: String] = ["password": old, "newPassword": new]
+        try await AccountWatch.setPassword(of: self) {
+            try await RoostClient.exchange(.PUT, "/v1/me/password", body, token: $0, nodes: $1)
+        }
     }
 
     /// Deletes the account on the nodes, and the keys and the history on this device. The name stays taken.

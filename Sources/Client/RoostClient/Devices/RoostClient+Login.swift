@@ -5,24 +5,30 @@ import RoostCore
 import RoostDevice
 import RoostEncryption
 
-extension RoostClient {
-    private struct LoginRequest: Encodable {
-        let name: String
-        let password: String
-        let deviceName: String?
-        var session: Bool?
-        var device: String?
-        var signature: Data?
-        var replace: String?
-        var invitation: String?
+private struct LoginRequest: Encodable {
+    let name: String
+    let password: String
+    let deviceName: String?
+    var session: Bool?
+    var device: String?
+    var signature: Data?
+    var replace: String?
+    var invitation: String?
+    var devicePass: String?
 
-        init(_ name: String, _ password: String, _ deviceName: String) {
-            self.name = name
-            self.password = password
-            self.deviceName = deviceName.isEmpty ? nil : deviceName
-        }
+    init(_ name: String, _ password: String, _ deviceName: String) {
+        self.name = name
+        self.password = password
+        self.deviceName = deviceName.isEmpty ? nil : deviceName
     }
+}
 
+private struct GrantedPass: Decodable {
+    /// Nodes up to release 0.7 give none.
+    let devicePass: String?
+}
+
+extension RoostClient {
     /// Creates an account with this device as its first. Returns when others can write to it.
     public func register(name: String, password: String, deviceName: String = "") async throws(Failure) {
         try await register(name: name, password: password, deviceName: deviceName, invitation: nil)
@@ -48,6 +54,7 @@ extension RoostClient {
     ) async throws(Failure) {
         if user == name, store != nil { return }
         var request = LoginRequest(name, password, deviceName)
+        request.devicePass = login.pass
         if let device = login.device {
             request.device = String(device)
             do {
@@ -75,6 +82,7 @@ extension RoostClient {
             throw .tooManyDevices(try RoostClient.decode(DeviceList.self, from: answer.body).devices(linked: []))
         }
         let granted = try RoostClient.decode(Credentials.self, from: answer.body)
+        let pass: String? = try RoostClient.decode(GrantedPass.self, from: answer.body).devicePass
         try step { step in
             if granted.device != login.device {
                 try step.history.forgetDevice()
@@ -84,10 +92,11 @@ extension RoostClient {
                 machine?.watch(network.watched)
             }
             try step.history.dismissNotices { if case .loggedOut = $0 { true } else { $0 == .databaseLost } }
-            try change(to: Login(owner: name.text, device: granted.device, token: granted.token), in: step)
+            try change(to: Login(owner: name.text, device: granted.device, token: granted.token, pass: pass), in: step)
         }
         connect()
         try await wait(to: "publish this device's keys") { state == .ready || state == .needsLink }
+        await AccountWatch.settle(self)
     }
 
     /// A linked device gets a new token only for its signature of the nodes' challenge.
@@ -152,7 +161,8 @@ extension RoostClient {
                 machine = nil
                 try step.history.forgetDevice()
             }
-            try change(to: Login(owner: login.owner, device: keepsKeys ? login.device : nil), in: step)
+            try change(
+                to: Login(owner: login.owner, device: keepsKeys ? login.device : nil, pass: login.pass), in: step)
             try step.history.tell(.loggedOut(reason: reason))
         }
     }

@@ -23,6 +23,7 @@ package struct Network {
     var closeCode: CloseCode?
     var catchingUp: Task<Void, Never>?
     var watched: [Address] = []
+    var watch: AccountWatch = AccountWatch()
 
     package init(given: [NodeAddress]) {
         self.given = given

@@ -41,6 +41,7 @@ extension RoostClient {
         network.link = nil
         network.task = nil
         network.catchingUp?.cancel()
+        network.watch.disconnected()
     }
 
     private func run(_ link: Link) async {
@@ -51,15 +52,10 @@ extension RoostClient {
             if network.link === link, !input.frames.isEmpty {
                 backgroundStep { step in
                     try Restores(step.history).receive(input.frames, &machine)
-                    for frame in input.frames { machine?.received(frame, now: now) }
+                    for frame in input.frames where !AccountWatch.isHint(frame) { machine?.received(frame, now: now) }
                 }
             }
-            for case .welcome(let welcome) in input.frames {
-                for device in welcome.endingDevices {
-                    let end = Date(milliseconds: Int64(remote: device.endsAt))
-                    emit(.notice(.deviceIdle(device.id.rawValue, removedAt: end)))
-                }
-            }
+            if network.link === link { AccountWatch.receive(input.frames, by: self) }
             if network.link === link, let end = input.end { ended(end) }
         }
     }

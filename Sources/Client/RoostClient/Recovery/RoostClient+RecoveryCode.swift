@@ -10,7 +10,7 @@ extension RoostClient {
     public var hasRecoveryCode: Bool { machine?.encryption.keys.ownChain.recoveryCode != nil }
 
     /// Makes a recovery code, which replaces an earlier one. Show it to the person: no device stores it. Then call
-    /// ``backUp()``, because the new code opens no earlier backup. Those of removed devices go: show
+    /// ``backUp()``, because the new code opens no earlier backup. Those of removed devices are retired: show
     /// ``backups()`` first.
     public func makeRecoveryCode(password: String) async throws(Failure) -> String {
         guard state == .ready else { throw .notLinked }
@@ -50,7 +50,7 @@ extension RoostClient {
         return known == String(id) ? nil : id
     }
 
-    /// Ends the recovery code, and deletes the backups of all devices.
+    /// Ends the recovery code, and retires the backups of all devices: the nodes delete them after 14 days.
     public func removeRecoveryCode(password: String) async throws(Failure) {
         try await refreshKeys(of: try ownDevice().user)
         guard let code = try ownChain().recoveryCode else { return }
@@ -60,8 +60,8 @@ extension RoostClient {
     /// On a linked device: sets a new password without the old one. For three days, that password can then neither
     /// end the recovery code nor delete the account.
     public func resetPassword(to password: String) async throws(Failure) {
-        guard state == .ready else { throw .notLinked }
-        try await ownDevice().set(password, token: try credentials().token, at: network.nodes)
+        guard state == .ready, case let own = try ownDevice() else { throw .notLinked }
+        try await AccountWatch.setPassword(of: self) { try await own.set(password, token: $0, at: $1) }
     }
 
     /// Sets a new password with the recovery code. Then log in, and call
@@ -132,8 +132,9 @@ extension RoostClient.Failure {
 
 extension OwnDevice {
     /// Sets a password by the signature of a device or a code.
+    @discardableResult
     fileprivate func set(_ password: String, token: String?, at nodes: [NodeAddress])
-        async throws(RoostClient.Failure)
+        async throws(RoostClient.Failure) -> HTTPAnswer
     {
         struct Answer: Decodable { let challenge: Data }
         var body: [String: String] = ["name": user.text, "device": String(device)]
@@ -147,5 +148,6 @@ extension OwnDevice {
         body["signature"] = Data(signature).base64EncodedString()
         let second: HTTPAnswer = try await RoostClient.exchange(.POST, "/v1/recovery", body, token: token, nodes: nodes)
         guard second.isSuccess else { throw RoostClient.Failure(second) }
+        return second
     }
 }

@@ -24,6 +24,8 @@ final class ChatSession {
     var loadedNotices: Set<RoostClient.Notice> = []
     var typingTimer: Task<Void, any Error>?
     var isQuitting = false
+    /// Whether a `/logout` has not succeeded. A script must not take the keys for deleted.
+    var owesLogout: Bool = false
     private var watched: String?
     private var eventCount = 0
     private var isHandlingEvent = false
@@ -52,6 +54,7 @@ final class ChatSession {
         }
         let tasks = [
             start { try await self.readEvents() },
+            start { try await AccountWarnings(of: self.client).show(in: self) },
             start { if await self.readInput(into: queue) { end.finish() } },
             start {
                 for await line in lines {
@@ -70,6 +73,7 @@ final class ChatSession {
         ]
         defer { for task in tasks { task.cancel() } }
         for try await _ in ends {}
+        if owesLogout, !view.isInteractive { throw ChatFailure("the logout has failed: repeat /logout") }
     }
 
     private func readEvents() async throws {

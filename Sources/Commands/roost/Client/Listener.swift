@@ -16,6 +16,9 @@ struct Listener {
     mutating func run() async throws {
         guard await client.state != .needsLink else { throw ChatFailure.notLinked }
         for notice in try await client.takeNewNotices() { Output.warning(await client.explanation(of: notice)) }
+        let warnings: AccountWarnings = AccountWarnings(of: client)
+        let warner: Task<Void, any Error> = Task { for try await _ in warnings { try await warnings.printNew() } }
+        defer { warner.cancel() }
         try await saveFiles()
         try await printUnread(upTo: client.lastMessageAtStart)
         guard !isDone else { return }

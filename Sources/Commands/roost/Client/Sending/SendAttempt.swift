@@ -121,6 +121,7 @@ struct SendAttempt {
                     Output.warning("\(await client.explanation(of: notice)) (see roost chat)")
                     for line in await client.warningOfNewHolder(after: notice) { Output.warning(line) }
                 }
+                try await AccountWarnings(of: client).printNew()
                 try await FailureReport(client).tell()
             }
             try await client.settleTransfers()

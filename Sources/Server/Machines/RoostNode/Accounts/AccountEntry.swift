@@ -16,6 +16,8 @@ package struct AccountEntry: Sendable {
     let slot: Slot
     /// Whether this entry holds losses of a user that their senders must not learn of yet.
     let isOfWithheld: Bool
+    /// A digest of the password's salt and the devices; 0 until this replica knows the account.
+    private var logins: UInt32 = 0
     var mailbox = Mailbox()
     private(set) var register: StoredRegister?
     var lastSeen = LastSeen()
@@ -89,7 +91,13 @@ package struct AccountEntry: Sendable {
             return true
         }
         for subscription in subscriptions { subscription.reportChangedToken(in: account, into: &actions) }
-        if devices.count > 1 { tellAll(.devicesChanged(count: devices.count), into: &actions) }
+        // Clients answer the hint with a read, which may write the same value again. That must not cause another.
+        var digest: UInt32 = account.password.salt.reduce(1) { $0 &* 31 &+ UInt32($1) }
+        for device in devices { digest = digest &* 31 &+ UInt32(truncatingIfNeeded: device.rawValue) }
+        let before: UInt32 = exchange(&logins, with: digest)
+        if before != digest, before != 0 || devices.count > 1 {
+            tellAll(.devicesChanged(count: devices.count), into: &actions)
+        }
     }
 
     mutating func deleteMailbox(freed: inout FreedSpace) {

@@ -31,8 +31,12 @@ extension GatewayMachine {
         case .accountDisabled: expel(token, Login.disabled, now: now, into: &actions)
         case .tokenChanged:
             if let user = sessions.user(of: token) { meet(.read(user, .token), of: token, now: now, into: &actions) }
-        case .devicesChanged(let count): sessions[token]?.batches.devicesChanged(count: count)
-        case .keysChanged(let length): sessions[token]?.machine.ownKeysChanged(to: length)
+        case .devicesChanged(let count):
+            sessions[token]?.batches.devicesChanged(count: count)
+            if let hint = sessions[token]?.machine.accountHints.frame { actions.append(.frame(token, hint)) }
+        case .keysChanged(let length):
+            sessions[token]?.machine.ownKeysChanged(to: length)
+            if let hint = sessions[token]?.machine.accountHints.frame { actions.append(.frame(token, hint)) }
         case .push(let push): pushed(token, push, by: peer, now: now, into: &actions)
         case .announce(let slot, let key, let sender, let number, let watermark):
             guard isKnown(token, slot: slot, owner: peer, into: &actions) else { return }

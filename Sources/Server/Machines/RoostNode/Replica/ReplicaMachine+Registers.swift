@@ -70,7 +70,7 @@ extension ReplicaMachine {
         case (.groups, .proposal):
             guard let index = accounts.index(of: user) else { break }
             accounts[index].announceInvitations(in: state.value, after: old.value, slot: slot, into: &actions)
-        case (.keys, .proposal):
+        case (.keys, .proposal) where state.value != old.value:
             // The chain may not be decided yet.
             let length = UInt32(PublishedKeys.length(stored: state.value))
             accounts[user]?.tellAll(.keysChanged(length: length), into: &actions)

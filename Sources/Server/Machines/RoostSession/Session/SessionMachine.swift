@@ -38,6 +38,8 @@ public struct SessionMachine: Sendable {
     public internal(set) var window = 0
     /// When the client last sent anything.
     public internal(set) var lastReceivedAt: Instant
+    /// What the client hears of changes of its account.
+    public internal(set) var accountHints: AccountHints = AccountHints()
 
     // Sending.
     var outbound: OrderedDictionary<OutboundKey, OutboundStream> = [:]
@@ -292,8 +294,7 @@ public struct SessionMachine: Sendable {
             // The query includes all messages that were sent before it.
             readEnded(into: &actions)
             actions.append(.query(id: id, OutboundKey(to: to, stream: stream)))
-        case .ping(let nonce):
-            actions.append(.frame(.pong(nonce: nonce)))
+        case .ping(let nonce): actions.append(.frame(accountHints.answer(ping: nonce)))
         case .watch(let names):
             receivedWatch(names, now: now, into: &actions)
         case .typing(let to, let isRecording):

@@ -11,7 +11,7 @@ struct OriginMiddleware: RouterMiddleware {
         + ", X-HTTP-Method-Override"
     private static let responseHeaders =
         "Retry-After, Location, Content-Range, ETag, Tus-Resumable, Upload-Expires, Upload-Length, Upload-Offset"
-        + ", Upload-Metadata"
+        + ", Upload-Metadata, Roost-Password-Mark"
     /// How long a browser may cache the permission, in seconds. Browsers cut it to between 2 hours and a day.
     private static let ageSecondsMax = "86400"
 

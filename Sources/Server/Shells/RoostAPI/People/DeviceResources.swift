@@ -11,6 +11,9 @@ struct DeviceResources: ClientFeature {
 
     struct Devices: ResponseEncodable {
         let devices: [DeviceAnswer]
+        /// The ids in the chain.
+        let linked: [String]
+        let passwordMark: String
     }
 
     struct NewName: Decodable {
@@ -28,17 +31,20 @@ struct DeviceResources: ClientFeature {
     func list(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
         var devices = caller.account.devices.map { DeviceAnswer($0, askedBy: caller.device) }
+        let chain: [DeviceID] = Array(try await linked.all(of: caller.name))
         // Clients that know no recovery code would remove it from the chain, like a device that is logged out.
-        for id in try await linked.all(of: caller.name) where id.isRecoveryCode {
+        for id in chain where id.isRecoveryCode {
             devices.append(DeviceAnswer(recoveryCode: id, at: WallClock.now))
         }
-        return try Devices(devices: devices).response(from: request, context: context)
+        let mark: String = PasswordMark(caller.account.password).text
+        return try Devices(devices: devices, linked: chain.map { String($0) }, passwordMark: mark)
+            .response(from: request, context: context)
     }
 
     /// `PATCH /v1/devices/{device}`
     func rename(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request)
-        let device = try DeviceResources.device(of: context)
+        let device = try context.device()
         let body = try await RequestBody.decode(NewName.self, request, context)
         guard let name = DeviceName(body.name) else { throw Denial.badDeviceName }
         try await access.change(caller.name, .renameDevice(device, name))
@@ -48,16 +54,9 @@ struct DeviceResources: ClientFeature {
     /// `DELETE /v1/devices/{device}`
     func remove(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.caller(of: request, share: .device)
-        let device = try DeviceResources.device(of: context)
+        let device = try context.device()
         try await linked.allowEnding(device, by: caller) { try await RequestBody.password(request, context) }
         try await access.change(caller.name, .removeDevice(device))
         return Response(status: .noContent)
-    }
-
-    static func device(of context: ResourceContext) throws(Denial) -> DeviceID {
-        guard let device = DeviceID(context.pathPart("device")) else {
-            throw .badRequest("device must be a decimal number")
-        }
-        return device
     }
 }

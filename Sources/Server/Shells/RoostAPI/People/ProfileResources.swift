@@ -161,12 +161,13 @@ struct ProfileResources: ClientFeature {
         let new = try Password(new: body.newPassword)
         try await passwords.allow([.setPassword], to: caller, password: body.password)
         let record = try await passwords.passwords.newRecord(of: new, client: .device(caller.name, caller.device))
+        try await passwords.signOn?.keepSay(over: caller.account, under: record)
         try await access.change(
             caller.name,
             .setPassword(
                 from: caller.account.password, to: record, keepingOnly: body.removeDevices == true ? caller.device : nil
             ))
-        return Response(status: .noContent)
+        return PasswordMark(record).added()
     }
 
     /// `DELETE /v1/me`
@@ -176,7 +177,7 @@ struct ProfileResources: ClientFeature {
         guard caller.account.state != .disabled else { throw Denial.accountDisabled }
         let body = try await RequestBody.decode(Confirmation.self, request, context)
         try await passwords.allow([.deleteAccount], to: caller, password: body.password)
-        try await ending.end(caller.name)
+        try await ending.endOnRequest(of: caller.name)
         return Response(status: .noContent)
     }
 }

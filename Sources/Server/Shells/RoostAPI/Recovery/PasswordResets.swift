@@ -59,9 +59,12 @@ struct PasswordResets: ClientFeature {
         try await accounts.access.registers.updateChatBackups(of: account.name) {
             if $0.protectedUntil == protection { $0.endProtection(at: ExpiryClock.now) }
         }
-        guard body.session == true else { return try .uncached(["user": account.name.text], request, context) }
+        let mark: PasswordMark = PasswordMark(record)
+        guard body.session == true else {
+            return mark.added(to: try .uncached(["user": account.name.text], request, context))
+        }
         let (token, device) = accounts.newToken(for: account.name, device: known, called: deviceName)
         try await accounts.add(device, to: account, inPlaceOf: replaced)
-        return try .uncached(accounts.answer(token), request, context)
+        return mark.added(to: try .uncached(accounts.answer(token, of: account), request, context))
     }
 }

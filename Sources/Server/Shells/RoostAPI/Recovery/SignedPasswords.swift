@@ -78,6 +78,6 @@ struct SignedPasswords: ClientFeature {
             }
         }
         try await access.change(name, .setPassword(from: account.password, to: record, keepingOnly: nil))
-        return Response(status: .noContent)
+        return PasswordMark(record).added()
     }
 }
