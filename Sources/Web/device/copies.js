@@ -1,3 +1,4 @@
+import { isControl, readContent } from "../encryption/content.js";
 import { day, groupOf, second } from "./state.js";
 
 // Sent messages, kept for readers who could not decrypt them.
@@ -33,8 +34,10 @@ export function formerMembers(state, { to, readers, latecomers = [] }) {
  * @param {(view: import("./state.js").View) => Promise<string>} compare Readers would warn of a view that differs.
  * @returns {Promise<{ seed?: import("./state.js").Seed } | undefined>} The seed to use again, if the draft may leave.
  */
-export async function admit(state, { id, to, turn, seed, aheadOf }, users, compare) {
-    const fits = turn && seed && ["same", "older"].includes(await compare(seed.view));
+export async function admit(state, { id, to, json, turn, seed, aheadOf }, users, compare) {
+    // A server can answer `STALE_KEYS` and still deliver, so what people see keeps its id then too.
+    const fits = seed && (turn || !isControl(readContent(json).type))
+        && ["same", "older"].includes(await compare(seed.view));
     if (turn !== "again") return fits ? { seed } : {};
     const copy = state.copies.get(id);
     for (const user of copy ? formerMembers(state, copy) : []) {
@@ -49,8 +52,8 @@ export async function admit(state, { id, to, turn, seed, aheadOf }, users, compa
 }
 
 /** @param {State} state @param {number} id */
-export function refuseCopy(state, id) {
-    if (!state.drafts.get(id)?.aheadOf) state.updates.push({ type: "refused", id, code: "READERS_CHANGED" });
+export function refuseCopy(state, id, code = "READERS_CHANGED") {
+    if (!state.drafts.get(id)?.aheadOf) state.updates.push({ type: "refused", id, code });
     state.drafts.delete(id);
     return undefined;
 }

@@ -2,7 +2,6 @@ import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { write } from "./drafts.js";
 import { fetchKeys } from "./fetching.js";
 import { inParts } from "./state.js";
-import { hasNewHolder } from "./trust.js";
 
 // A server that has lost data can show a name's former holder again, or an identity that was ended.
 
@@ -91,15 +90,15 @@ export function goesBack(state, user, shown, pinned) {
 }
 
 /**
- * The user has written to a name. This counts only while the device lacks its keys.
+ * The user has talked to a name. This counts while the device lacks its keys, or has only assumed its holder.
  *
  * @param {State} state
  * @param {string} user
  * @param {number} atMs
  */
 export function meet(state, user, atMs) {
-    const { metAtMs, releasedAtMs, verified } = state.people.get(user) ?? {};
-    if (user === state.user || state.contacts.get(user) || verified || releasedAtMs) return;
+    const { metAtMs, releasedAtMs, verified, isAssumed } = state.people.get(user) ?? {};
+    if (!isAssumed && (user === state.user || state.contacts.get(user) || verified || releasedAtMs)) return;
     state.people.change(user, { metAtMs: Math.min(metAtMs || atMs, atMs) });
 }
 
@@ -116,8 +115,10 @@ export function changesHolder(state, user, shown, pinned, atMs = 0) {
     let { metAtMs = 0, releasedAtMs = 0, verified } = state.people.get(user) ?? {};
     const used = pinned ?? verified;
     const wasNew = releasedAtMs > metAtMs;
+    const isAssumed = atMs && !used && !releasedAtMs;
     releasedAtMs = Math.max(releasedAtMs, atMs);
     if (user === state.user || !(metAtMs || releasedAtMs)) return false;
+    if (isAssumed) state.people.change(user, { isAssumed });
     if (!wasNew && (used ? shown === used : !metAtMs)) metAtMs = Math.max(metAtMs, atMs);
     state.people.change(user, { metAtMs: Math.min(metAtMs, releasedAtMs), releasedAtMs });
     return releasedAtMs > metAtMs && !wasNew;
@@ -125,7 +126,8 @@ export function changesHolder(state, user, shown, pinned, atMs = 0) {
 
 /** @param {State} state @param {string} user */
 export function acceptHolder({ people }, user) {
-    if (hasNewHolder(people.get(user))) people.change(user, { metAtMs: people.get(user)?.releasedAtMs });
+    const metAtMs = people.get(user)?.releasedAtMs;
+    if (metAtMs) people.change(user, { metAtMs, isAssumed: false });
 }
 
 /**

@@ -11,7 +11,7 @@ import { isUnchecked, meet } from "./going-back.js";
 import { awaitEcho } from "./reports.js";
 import { sealForGroup } from "./sender-keys.js";
 import { sealSlots, sessionsWith } from "./slots.js";
-import { isGroup } from "./state.js";
+import { isGroup, minute } from "./state.js";
 import { hasNewHolder } from "./trust.js";
 
 // From a draft to an encrypted message.
@@ -20,21 +20,31 @@ import { hasNewHolder } from "./trust.js";
 /** @typedef {import("./state.js").Draft} Draft */
 /** @typedef {import("../encryption/content.js").Content} Content */
 
+/** @param {Content} content An edit, a reaction or a reply is meant for the readers of an earlier message. */
+const continuesMessage = ({ type, about }) => about && type !== "deletion";
+
 /**
  * The person has written a message.
  *
  * @param {State} state
  * @param {string} to
  * @param {Content} content
+ * @param {(number | undefined)[]} [times] Of the conversation's first and last entry, and of the one in `about`.
  */
-export function compose(state, to, content) {
-    const written = write(state, to, content);
+export function compose(state, to, content, [firstMs, lastMs = 0, aboutMs = 0] = []) {
+    const atMs = state.nowMs + state.self.clockMs;
+    // The minute allows for the error of `clockMs`.
+    if (content.type === "erasure" || content.note === "erase") {
+        content.upToMs = BigInt(Math.round(Math.max(atMs, lastMs) + minute));
+    }
+    const isBarred = continuesMessage(content) && aboutMs < (state.people.get(to)?.releasedAtMs ?? 0);
+    const written = isBarred ? undefined : write(state, to, content);
     const id = written ?? state.takeId();
-    state.show({ chat: to, author: state.user, atMs: state.nowMs + state.self.clockMs, id }, content);
-    if (!written) state.updates.push({ type: "refused", id, code: "TOO_MANY_UNSENT" });
+    state.show({ chat: to, author: state.user, atMs, id }, content);
+    if (!written) state.updates.push({ type: "refused", id, code: isBarred ? "NEW_HOLDER" : "TOO_MANY_UNSENT" });
     if (isGroup(to)) return;
     state.people.change(to, { isAccepted: true, talkedAtMs: state.nowMs });
-    meet(state, to, state.nowMs + state.self.clockMs);
+    meet(state, to, firstMs || atMs);
     // New sessions bring in new secrets of ML-KEM. Messages move there after the answer.
     for (const user of new Set([to, state.user])) {
         const only = state.readers(user).filter((reader) => isRenewalDue(sessionsWith(state, reader), state.nowMs));
@@ -57,6 +67,10 @@ export async function sealDrafts(state, isPaused, post) {
     const drafts = unposted();
     const waiting = new Set();
     for (const draft of drafts) {
+        if (hasNewHolder(state.people.get(draft.to)) && continuesMessage(readContent(draft.json))) {
+            refuseCopy(state, draft.id, draft.turn === "again" ? undefined : "NEW_HOLDER");
+            continue;
+        }
         if (isPaused(draft.to)) {
             if (!isGroup(draft.to) && !draft.isReport && !isFresh(state, draft.to)) needKeys(state, draft.to);
             continue;
@@ -66,11 +80,6 @@ export async function sealDrafts(state, isPaused, post) {
             if (draft.isReport) awaitEcho(state, draft.to, draft.json);
             const body = draft.json.length > 0 ? draft.json : Uint8Array.of(formats.devices);
             post(draft, { body, kind: "CONTROL" });
-            continue;
-        }
-        // An edit has the text of a message that the former holder got.
-        if (hasNewHolder(state.people.get(draft.to)) && readContent(draft.json).type === "edit") {
-            refuseCopy(state, draft.id);
             continue;
         }
         // Keys overtake the messages that wait for them.

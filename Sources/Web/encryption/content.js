@@ -112,7 +112,7 @@ const marks = {
  * @type {Record<string, Record<string, Check>>}
  */
 const types = {
-    text: { text, ...marks },
+    text: { text, "upToMs?": ignoredIfBroken(long), ...marks },
     file: {
         id: hash, key: hash, size, "name?": string(255), "mediaType?": string(255), "preview?": bytesUpTo(16 * 1024),
         "durationMs?": integer(2 ** 32 - 1), "waveform?": bytesUpTo(256), ...marks,
@@ -122,7 +122,7 @@ const types = {
     reaction: { about: id, text: string(64) },
     lifetime: { lifetimeS },
     lifetimes: { chats: list({ chat: name, lifetimeS, changedAtMs: long }, 200) },
-    erasure: {},
+    erasure: { "upToMs?": long },
     answer: {},
     call: {
         id: string(32), step: string(16), "side?": string(32), "sdp?": string(32_768),

@@ -1,4 +1,5 @@
 import { Refusal } from "../api/api.js";
+import { toBase64 } from "../encryption/bytes.js";
 import { matcher } from "../typing/search.js";
 import { Changes } from "./changes.js";
 import { plainText } from "./entry.js";
@@ -135,6 +136,21 @@ export class Database {
                 if (entry.lifetimeS && entry.type === "text" && !entry.refused) await changes.expire(entry);
             }
         }, "strict");
+    }
+
+    /**
+     * The times of a conversation's first and last entry, and of one of its messages.
+     *
+     * @param {string} name
+     * @param {Uint8Array} [message]
+     */
+    times(name, message) {
+        const range = IDBKeyRange.bound([name, 0], [name, Infinity]);
+        return this.#read("entries", async (entries) => [
+            (await result(entries.index("chat").get(range)))?.atMs,
+            (await result(entries.index("chat").openCursor(range, "prev")))?.value.atMs,
+            message && (await result(entries.index("message").get(toBase64(message))))?.atMs,
+        ]);
     }
 
     // Files

@@ -107,7 +107,7 @@ export class Messages {
         const { chat: name, author, atMs, id, content } = message;
         const known = (await this.#store.named(message.message, name)).find((entry) => entry.author === author);
         if (known && !isPlaceholder(known)) return undefined;
-        const erasedUpToMs = id === undefined ? atMs : Infinity;
+        const erasedUpToMs = id === undefined ? Math.min(atMs, Number(content.upToMs ?? atMs)) : Infinity;
         if (content.note === "erase" && author === this.#user && !name.startsWith("~")) {
             await this.#erase(name, erasedUpToMs);
             return this.#addText(message);
@@ -130,7 +130,7 @@ export class Messages {
                 return note({ event: "lifetime", lifetimeS: content.lifetimeS });
             case "erasure":
                 if (name.startsWith("~")) return undefined;
-                if (author !== this.#user && await this.#removals.wouldEraseMessages(name, atMs)) {
+                if (author !== this.#user && await this.#removals.wouldEraseMessages(name, erasedUpToMs)) {
                     return note({ event: "eraseAsked" });
                 }
                 await this.#erase(name, erasedUpToMs);

@@ -195,6 +195,11 @@ export class Commands {
         return safetyNumber(own.heads[1], identity);
     }
 
+    /** @param {string} user The own chain and theirs, as the server shows them now. */
+    async chainsWith(user) {
+        return [await this.#chain((await this.#own()).user), await this.#chain(user)];
+    }
+
     /**
      * The number that was shown last is the right one, or the person takes that back.
      *

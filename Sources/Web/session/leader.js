@@ -113,7 +113,7 @@ export async function lead({ account, database, api, node, share, term, socket, 
             }
             if ("forget" in task) forget(state, task.forget);
             else if ("opened" in task) for (const id of task.opened) addToReport(state, task.chat, states.opened, id);
-            else compose(state, task.to, task.content);
+            else compose(state, task.to, task.content, await database.times(task.to, task.content.about));
             state.updates.push({ type: "done", key });
         }
     });

@@ -32,6 +32,7 @@ export const reasons = () => ({
     GROUP_FULL: t("The group is full."),
     BODY_TOO_LARGE: t("This is too long for one message. Send it in parts, or as a file."),
     LOGGED_OUT: t("This browser was logged out."),
+    NEW_HOLDER: t("This name has a new holder. Write a new message."),
     TOO_LATE: t("It is too late to change this message."),
     MAILBOX_FULL: t("The mailbox is full. The message goes out when there is room."),
     DISK_FULL: t("The server has no room. The message goes out when there is some."),

@@ -125,6 +125,21 @@ def test_the_server_cannot_delete_the_chats(world):
     assert database not in [found["name"] for found in mira.page.evaluate("indexedDB.databases()")]
 
 
+def test_a_scan_compares_the_devices(world):
+    mira, jonas = world.pair(script=DETECTOR, permissions=["camera"])
+    mira.tell(jonas, "Let us compare")
+    for person in mira, jonas:
+        person.push("Compare your safety number")
+    assert scan(jonas).isdigit()
+    jonas.push("Also compare devices")
+    jonas.see("dialog [role=status]", "includes the devices")
+    code = scan(jonas)
+    hold_to_camera(mira, code[:-8] + "A" * 8)
+    mira.see("dialog [role=alert]", "different devices")
+    with mira.glimpsing(".toast", "Compared"):
+        hold_to_camera(mira, code)
+
+
 def test_safety_number_and_deleted_storage(world):
     mira, jonas = world.pair(script=DETECTOR, permissions=["camera"])
     mira.tell(jonas, "Let us compare")

@@ -1,6 +1,7 @@
 """A name is given out again, and a browser knew its former holder."""
 
 from .test_joining import operate
+from .test_recovery import link
 
 
 def test_only_direct_messages_to_the_new_holder_wait(world):
@@ -35,3 +36,22 @@ def test_only_direct_messages_to_the_new_holder_wait(world):
     assert "Payslip" not in holder.texts()
     mira.push("Go on anyway")
     holder.see(".msg", "Payslip")
+
+    mira.page.evaluate(f"""async (to) => {{
+        const about = (await {home}.client.entries(to, 99)).find(({{ text }}) => text === "Hello").message;
+        await {home}.client.send({{ to, about, kind: "EDIT", body: {{ text: "Salary" }} }});
+    }}""", holder.name)
+    mira.see(".event", "This name has a new holder")
+    mira.see(".msg", "Hello")
+
+    # It gets the old conversation, but has only ever seen the new holder's keys.
+    second = link(world, mira)
+    second.open_chat(holder.name)
+    second.see(".msg", "Hello")
+    second.page.evaluate(f"(name) => {home}.client.safetyNumber(name)", holder.name)
+    second.page.evaluate(f"(to) => {home}.send({{ to, body: {{ text: 'Contract' }} }})", holder.name)
+    second.see(".ask", "its name was given out again")
+    assert "Contract" not in holder.texts()
+    second.push("Go on anyway")
+    holder.see(".msg", "Contract")
+    second.tell(holder, "No second question")

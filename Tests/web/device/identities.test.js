@@ -66,6 +66,28 @@ test("identities: an edit for the former holder is refused, also behind a messag
     same(state.updates.filter(({ type }) => type === "refused").length, 1);
 });
 
+test("identities: after the agreement, only a deletion may continue a message of the former holder", async () => {
+    const [state, stored] = [await newState(), await load("../released/records/browser-assumed-holder")];
+    const [before, after] = [stored.releasedAtMs - 1, stored.releasedAtMs];
+    state.people.set("erin", stored);
+    compose(state, "erin", { type: "text", text: "payslip" }, [before]);
+    same(trustOf(state).held.get("erin"), "newHolder");
+    agreeToPerson(state, "erin");
+    const codes = (/** @type {number} */ aboutMs) => ["edit", "reaction", "text", "deletion"].map((type) => {
+        compose(state, "erin", { type, about: new Uint8Array(16), text: "x" }, [before, after, aboutMs]);
+        return /** @type {any} */ (state.updates.at(-1)).code ?? "";
+    });
+    same([codes(before), codes(after)], [["NEW_HOLDER", "NEW_HOLDER", "NEW_HOLDER", ""], ["", "", "", ""]]);
+    same(trustOf(state).held.has("erin"), false);
+});
+
+test("identities: an erasure covers the latest entry, also if the clock is slow", async () => {
+    const state = await newState();
+    state.nowMs = 1;
+    compose(state, "erin", { type: "erasure" }, [1, 1_700_000_000_000]);
+    same(new TextDecoder().decode(state.drafts.all[0].json), '{"type":"erasure","upToMs":"1700000060000"}');
+});
+
 test("identities: nothing waits for who has met only the present holder", async () => {
     const state = await newState();
     state.nowMs = 2000;

@@ -84,6 +84,10 @@ scenario("messages for too few devices are encrypted again, and keep their order
     for (const text of ["1", "2"]) bob.say(alice.name, text);
     await tell(bob, alice.name, "3", alice, tablet);
     holds(bob.errors.some(({ code }) => code === "STALE_KEYS"), "the node has refused the first one");
+    // A server could deliver the refused body too. Readers drop it by its id.
+    const first = bob.updates.find(({ message }) => message?.content.text === "1").message.id;
+    const ids = bob.updates.flatMap(({ id, fields }) => (id === first && fields?.message) || []);
+    same([ids.length > 1, new Set(ids).size], [true, 1]);
     same([alice.texts, tablet.texts], [["1", "2", "3"], ["1", "2", "3"]]);
 });
 

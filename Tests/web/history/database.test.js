@@ -230,6 +230,14 @@ if (typeof document !== "undefined") {
         same([await texts(database), await unread(database)], [["message 3", "erased"], [1]]);
     }));
 
+    for (const erasure of [{ type: "erasure" }, { note: "erase" }]) {
+        test(`a delayed ${erasure.type ?? "note"} erases nothing later`, () => withDatabase(async (database) => {
+            await save(database, [received(1, {}, { atMs: 1000 }), received(2, {}, { atMs: 3000 })]);
+            await save(database, [received(3, { ...erasure, upToMs: 2000n }, { atMs: 4000, author: account.user })]);
+            same((await texts(database)).slice(0, -1), ["message 2"]);
+        }));
+    }
+
     test("a deletion or a reaction can overtake its message", () => withDatabase(async (database) => {
         await save(database, [
             received(3, { type: "deletion", about: idOf(1) }),

@@ -2,6 +2,9 @@ import { drawGroups, drawQrCode, scanner } from "../../elements/codes.js";
 import { openDialog, toast } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { button } from "../../elements/parts.js";
+import { toBase64 } from "../../encryption/bytes.js";
+import { encodeView } from "../../encryption/payload.js";
+import { viewOfChains } from "../../encryption/views.js";
 import { t } from "../../languages/text.js";
 import { pathTo } from "../../wording/route.js";
 import { explain, fullDate } from "../../wording/words.js";
@@ -49,14 +52,32 @@ export async function compareSafetyNumber(home, user) {
         dialog.close();
         toast(t("Compared with {name}", { name }));
     };
-    const answer = (/** @type {boolean} */ isSame) =>
-        decide(isSame).catch((error) => (problem.textContent = explain(error)));
-    const camera = scanner((text) => answer(text === digits));
+    const fail = (/** @type {unknown} */ error) => (problem.textContent = explain(error));
+    const answer = (/** @type {boolean} */ isSame) => decide(isSame).catch(fail);
+    const withView = async (/** @type {boolean} */ isTheirs) => {
+        const [own, other] = await client.chainsWith(user);
+        const view = await (isTheirs ? viewOfChains(other, own) : viewOfChains(own, other));
+        return `${digits} ${toBase64(encodeView(view))}`;
+    };
+    const compare = async (/** @type {string} */ text) => {
+        if (!text.startsWith(`${digits} `)) return decide(text === digits);
+        if (text === await withView(true)) return decide(true);
+        problem.textContent = t("You and {name} see different devices", { name });
+    };
+    const camera = scanner((text) => compare(text).catch(fail));
+    let code = drawQrCode(digits, t("Safety number as a code, the same as the digits below"));
+    const status = make("p", { class: "hint", role: "status" });
+    // A scanner of release 0.7 takes a longer code for another number, so the first one has only the digits.
+    const addView = () => withView(false).then((text) => {
+        const before = code;
+        code = drawQrCode(text, t("Also compare devices"));
+        before.replaceWith(code);
+        status.textContent = t("The code now includes the devices. Let {name} scan it.", { name });
+    }, fail);
     const dialog = openDialog(title,
         make("p", { class: "soft" },
             t("Call {name} or sit down together. If you both see the same, nobody is listening in.", { name })),
-        camera?.view, drawQrCode(digits, t("Safety number as a code, the same as the digits below")),
-        drawGroups(digits, 5), problem,
+        camera?.view, code, drawGroups(digits, 5), button(t("Also compare devices"), addView), status, problem,
         make("div", { class: "btns" }, camera?.button, button(t("They differ"), () => answer(false)),
             button(t("They are the same"), () => answer(true), "btn main")));
 }
