@@ -226,13 +226,16 @@ export class Commands {
      * The person wants to write in a conversation in spite of a warning.
      *
      * @param {string} chat
-     * @param {string} [shown] The keys that waited when the person was asked, from `Trust.waiting`.
-     * @returns {Promise<boolean>} False if other keys wait by now.
+     * @param {string} [shown] The keys that waited when the person was asked, from `Trust.waiting`. For a group:
+     *     the names of `Trust.unconfirmed`, with spaces between them.
+     * @returns {Promise<boolean>} False if other keys or further members wait by now.
      */
     agree(chat, shown) {
         return this.#do((state) => {
             const waiting = waitingKeys(state.people.get(chat));
             if (shown !== undefined && waiting && waiting !== shown) return false;
+            const names = shown?.split(" ");
+            if (names && state.groups.get(chat)?.members.members.some((name) => !names.includes(name))) return false;
             (isGroup(chat) ? agreeToGroup : agreeToPerson)(state, chat);
             return true;
         });

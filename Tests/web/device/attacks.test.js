@@ -76,8 +76,10 @@ scenario("attack: a message to single devices confirms a list, and an event clai
     const { alice, bob, group } = await afterRemoval();
     const members = [alice.name, bob.name, "spy"].map((user) => ({ user }));
     for (const person of [alice, bob]) await forgeList(person, group, { members });
+    const shown = `${alice.name} ${bob.name}`;
+    same([await alice.commands.agree(group, shown), encryptsFor(alice, group, "spy")], [false, false]);
     // Other clients send such a message without an agreed list.
-    await alice.commands.agree(group);
+    same(await alice.commands.agree(group, `${shown} spy`), true);
     const only = [{ user: bob.name, device: BigInt(bob.account.device) }];
     await alice.connection.ask(({ state }) => write(state, group, { type: "answer" }, { only }));
     await until("it arrives", () => bob.got("answer").length);

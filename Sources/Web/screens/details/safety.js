@@ -14,20 +14,22 @@ import { explain, fullDate } from "../../wording/words.js";
 /** @typedef {import("../home/home.js").Home} Home */
 
 /**
- * The keys of the first unanswered question, by chat. The server could send other ones just before the click.
+ * The keys or members of the first unanswered question, by chat. The server could send other ones just before the click.
  *
  * @type {Map<string, string>}
  */
 const asked = new Map();
 
 /** @param {Home} home @param {string} chat */
-const waitingIn = (home, chat) => home.client.trust.waiting?.find(([user]) => user === chat)?.[1] ?? "";
+const waitingIn = (home, chat) => home.client.trust.unconfirmed.get(chat)?.join(" ")
+    ?? home.client.trust.waiting?.find(([user]) => user === chat)?.[1] ?? "";
 
 /** @param {Home} home @param {string} chat */
 async function agreeAsAsked(home, chat) {
     if (await home.client.agree(chat, asked.get(chat) ?? "")) return void asked.delete(chat);
     asked.set(chat, waitingIn(home, chat));
-    return toast(t("The keys have changed since the warning. Check again before you go on."));
+    return toast(chat.startsWith("~") ? t("The members have changed. Look at them again.")
+        : t("The keys have changed since the warning. Check again before you go on."));
 }
 
 /** @param {Home} home @param {string} user @returns {Promise<void>} */
