@@ -44,6 +44,9 @@ export class Api {
         // A proxy in between may answer with something else.
         const answer = response.status === 204 ? {} : await response.json().catch(() => ({}));
         if (response.ok && method !== "GET" && !routine.test(path)) this.onChange(method, path);
+        // No tab warns of a password that this browser has set.
+        const mark = !this.#origin && response.headers.get("Roost-Password-Mark");
+        if (mark) localStorage.setItem("roost password", JSON.stringify({ mark, atMs: Date.now() }));
         if (response.ok) return answer;
         const { code = "UNAVAILABLE", text = "the server has not answered" } = answer.error ?? {};
         throw new Refusal(code, text, answer);

@@ -18,6 +18,8 @@ const earlyReceiptsMax = 65_536;
 
 /** Close codes after which the same connection would fail again. */
 const finalCodes = [1002, 1003, 1007, 1009, 4001, 4003, 4007, 4008];
+/** A node answers this ping at once, and again after each change of the account. */
+const accountNonce = "119225732132467";
 
 /**
  * The client's side of the protocol, without clock, socket and database. Every event returns the actions that follow.
@@ -164,7 +166,7 @@ export class ClientSession {
         if (frame.error) return this.#failed(frame.error, nowMs);
         if (frame.drained) return this.#drained(nowMs);
         if (frame.state) return [...this.#outbox.takePosition(frame.state), ...this.#pump(nowMs)];
-        if (frame.pong) this.#inbox.ponged();
+        if (frame.pong && frame.pong.nonce !== accountNonce) this.#inbox.ponged();
         else if (frame.bye) this.#byeMs = frame.bye.reconnectAfterMs ?? 0;
         else return [tell(frame)];
         return [];
@@ -315,6 +317,7 @@ export class ClientSession {
         this.#early = null;
         return [
             ...this.#inbox.drained(), ...early.flatMap((frame) => this.received(frame, nowMs)), { type: "drained" },
+            write({ ping: { nonce: accountNonce } }),
         ];
     }
 

@@ -40,9 +40,9 @@ export const heading = (title, ...text) =>
 
 /**
  * @param {{ title: string, text: string, hint?: string, button?: { text: string, click: () => void } }} notice
- * @param {Child} [other] A second button.
+ * @param {...Child} other More buttons.
  */
-export function showNotice({ title, text, hint, button }, other) {
+export function showNotice({ title, text, hint, button }, ...other) {
     const next = button && make("button", { class: "btn main wide", type: "button", click: button.click }, button.text);
     showDoorstep(make("div", { class: "form" }, logo(), heading(title, text), next, other,
         hint && make("p", { class: "hint" }, hint)));

@@ -8,7 +8,6 @@ import { t } from "../languages/text.js";
 import { dropLink, goInstead, linkValues, route } from "../wording/route.js";
 import { endSubscription } from "../worker/subscription.js";
 import { show, showDoorstep, showNotice } from "./doorstep.js";
-import { isIosBrowser } from "./platform.js";
 import { registration } from "./service-worker.js";
 
 /** @typedef {import("../account/account.js").Account} Account */
@@ -18,31 +17,6 @@ import { registration } from "./service-worker.js";
 const codes = { unauthenticated: 4001, removed: 4007, disabled: 4008 };
 /** Names the user in `localStorage`. Without the database it shows that the browser has deleted that. */
 const marker = "roost user";
-
-const notices = {
-    removed: {
-        title: t("This browser was logged out"),
-        text: t("Another of your devices or the server has removed it, it stayed away for too long, or the account was "
-            + "deleted. Your chats are still here, hidden until you log in again. A login to another account deletes "
-            + "them."),
-        hint: t("Was it not you? Log in, change your password, and look at your devices."),
-    },
-    ended: { title: t("This browser was logged out"), text: t("Your chats and new messages wait for your login.") },
-    keyless: {
-        title: t("Your browser has lost its keys"),
-        text: t("It could not read them again, so Roost has logged it out. Your chats are still here, hidden until you "
-            + "log in again. A login to another account deletes them."),
-    },
-    cleared: {
-        title: t("Your browser has cleared Roost"),
-        text: t("Browsers do that when space runs out, or after a long absence. Your messages are gone from here, and "
-            + "still on your other devices. A recovery code brings them back too."),
-        hint: isIosBrowser ? t("Put Roost on your home screen, and log in there. That is safer from being cleared.")
-            : t("Install Roost, and most browsers keep it."),
-    },
-    disabled: { title: t("This account is closed"),
-        text: t("The people who run this server have closed it. Ask them.") },
-};
 
 /** @param {ConstructorParameters<typeof import("./login/gate.js").Gate>} options */
 async function showGate(...options) {
@@ -91,11 +65,18 @@ async function finishSignOn(answer, account) {
     });
 }
 
-/** @param {keyof notices} notice @param {Known} known @param {HTMLElement} [other] */
-function tell(notice, known, other) {
-    const click = () => showGate("login", enter, known);
-    showNotice({ ...notices[notice], button: { text: t("Log in again"), click } }, other);
+/** @param {import("./login/farewells.js").Farewell} farewell @param {Known} known @param {HTMLElement} [other] */
+async function tell(farewell, known, other) {
+    const { showFarewell } = await loadFarewells();
+    showFarewell(farewell, (isStolen) => showGate("login", enter, { ...known, isStolen }), other);
 }
+
+/** The chats must leave the screen even if this fails. */
+const loadFarewells = () => import("./login/farewells.js").catch((error) => {
+    const again = { text: t("Start again"), click: () => location.reload() };
+    showNotice({ title: t("Roost has stopped"), text: t("A part of Roost could not be loaded."), button: again });
+    throw error;
+});
 
 const mayDeleteChats = () => ask({
     title: t("Delete the chats?"), text: t("They are gone from this browser for good."), keep: t("Keep them"),
@@ -113,17 +94,6 @@ async function tellRemoved(account, known) {
         await forget(user);
         showGate("login", enter, known);
     }, "text-btn"));
-}
-
-/** @param {boolean} isComplete */
-function tellDeleted(isComplete) {
-    const text = isComplete ? t("Your chats are gone from this browser. Your other devices hide theirs, and offer to "
-            + "delete them.")
-        : t("Your chats are gone from this browser. The server has not confirmed that it has deleted all your data: "
-            + "ask the people who run it.");
-    const click = () => showGate("create", enter);
-    const title = isComplete ? t("Your account is deleted") : t("Your account is closed");
-    showNotice({ title, text, button: { text: t("Done"), click } });
 }
 
 /** @param {Account} account */
@@ -153,7 +123,7 @@ function leave() {
  */
 async function forget(user) {
     leave();
-    localStorage.removeItem("roost recovery declined");
+    for (const name of ["recovery declined", "logins", "password", "theft"]) localStorage.removeItem(`roost ${name}`);
     await Promise.all([forgetAccount(user), deleteLocalStores(), forgetFiles()]);
 }
 
@@ -179,7 +149,7 @@ async function open(account, known) {
             else await (refused.lastToken ? keepAccount : retireAccount)(refused);
         }
         location.hash = "";
-        if (isDeleting) tellDeleted(await home.deletion);
+        if (isDeleting) (await loadFarewells()).showDeletion(await home.deletion, () => showGate("create", enter));
         else if (isLeaving) showGate("login", enter, known);
         else tellRemoved(refused, known);
     });

@@ -8,6 +8,7 @@ import { holds, same, test } from "../suite.js";
 
 /** @typedef {import("../../../Sources/Web/protocol/actions.js").Action} Action */
 
+const hints = { ping: { nonce: "119225732132467" } };
 const welcome = { welcome: { user: "alice", device: "7" } };
 const token = "alice.7.secret";
 const body = (/** @type {string} */ text) => ({ body: utf8(text) });
@@ -59,7 +60,7 @@ test("a receipt does not imply sent, and counts only behind the backlog", () => 
     same(frames.flatMap((frame) => session.received(frame, 0)), []);
     same(written(session.wake(2000)), [], "it is not confirmed either");
     const told = frames.map((frame) => ({ type: "told", frame }));
-    same(session.received({ drained: {} }, 2000), [...told, { type: "drained" }]);
+    same(session.received({ drained: {} }, 2000), [...told, { type: "drained" }, { type: "write", frame: hints }]);
     same(session.unsentCount, 1);
     same(session.received({ sent: { to: "bob", stream, upTo: 1 } }, 2000), [{ type: "sent", id }]);
     same(session.unsentCount, 0);
@@ -128,17 +129,17 @@ test("reads wait for the backlog, and are repeated until a ping has followed the
     const session = online();
     session.received(message(1), 0);
     same(kinds(session.markRead(stored, 5)), ["save"]);
-    same(written(session.received({ drained: {} }, 0)), [{ read: { ...stored, upTo: "1" } }]);
+    same(written(session.received({ drained: {} }, 0)), [{ read: { ...stored, upTo: "1" } }, hints]);
     session.disconnected(1006, "");
     session.connected(0);
     session.received(welcome, 0);
-    same(written(session.received({ drained: {} }, 0)).length, 1);
+    same(written(session.received({ drained: {} }, 0)).length, 2);
     same(written(session.wake(pingAfterMs)), [{ ping: { nonce: "1" } }]);
     session.received({ pong: { nonce: "1" } }, pingAfterMs);
     session.disconnected(1006, "");
     session.connected(0);
     session.received(welcome, 0);
-    same(written(session.received({ drained: {} }, 0)), []);
+    same(written(session.received({ drained: {} }, 0)), [hints]);
 });
 
 test("a reused number moves the unsent messages to a new stream", () => {

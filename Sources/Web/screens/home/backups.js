@@ -15,7 +15,8 @@ export class Backups {
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #timer;
     #nextAtMs = 0;
-    #problem = "";
+    /** Why nothing is saved. */
+    problem = "";
 
     /** @param {import("./home.js").Home} home */
     constructor(home) {
@@ -37,7 +38,7 @@ export class Backups {
         if (client.trust.isCodeUnknown) return;
         await this.save().catch((error) => {
             if (["BACKUP_FULL", "CODE_INCOMPLETE", "MEDIA_FULL", "MEDIA_QUOTA"].includes(error.code)) {
-                this.#problem = explain(error);
+                this.problem = explain(error);
                 this.#nextAtMs += pauseMaxMs;
                 this.#home.note();
             }
@@ -51,34 +52,12 @@ export class Backups {
         await (await import("../../recovery/saving.js")).backUp(this.#home, checksFiles);
         // Each backup reads the whole history.
         this.#nextAtMs += Math.min(10 * (performance.now() - beginMs), pauseMaxMs);
-        this.#dismiss();
+        this.dismiss();
     }
 
-    #dismiss() {
-        this.#problem = "";
+    dismiss() {
+        this.problem = "";
         this.#home.note();
-    }
-
-    /** @returns {import("../list/cards.js").Card[]} */
-    get warnings() {
-        const { client } = this.#home;
-        /** @type {[string, () => void]} */
-        const yes = [t("Recovery"), () => go("settings", "recovery")];
-        const { code, isCodeNew, isCodeUnknown } = client.trust;
-        if (isCodeNew || isCodeUnknown) {
-            const risk = t("Whoever has the code can read your chats. If that was not you, replace it.");
-            // With the code in it, the card is drawn again for the next one.
-            /** @type {import("../list/cards.js").Card & { code?: string }} */
-            const card = {
-                key: t("Another device has made a recovery code"), code, yes,
-                no: [t("It is mine"), () => client.knowCode(code)],
-                text: isCodeUnknown ? `${risk} ${t("Until you decide, this device saves no backup.")}` : risk,
-            };
-            return [card];
-        }
-        const text = this.#problem;
-        return text ? [{ key: t("Your chats are not being saved"), text, yes, no: [t("Close"), () => this.#dismiss()] }]
-            : [];
     }
 
     /** @returns {import("../list/cards.js").Card[]} */

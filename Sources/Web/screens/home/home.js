@@ -9,6 +9,7 @@ import { DraftFiles } from "./draft-files.js";
 import { Notifier } from "./notifier.js";
 import { showPortraits } from "./portraits.js";
 import { restWhenFrozen } from "./resting.js";
+import { Watch } from "./watch.js";
 
 // The state of the page: everything that more than one part of it shows.
 
@@ -118,6 +119,8 @@ export class Home extends EventTarget {
         this.api = new Api(account.token);
         this.notifier = new Notifier(this);
         this.backups = new Backups(this);
+        this.watch = new Watch(this);
+        addEventListener("storage", () => this.note(), { signal: this.#closed.signal });
         /** @type {import("./uploads.js").Uploads | undefined} It loads with a chat, or for a stored upload. */
         this.uploads = undefined;
         this.draftFiles = new DraftFiles(this);
@@ -391,8 +394,9 @@ export class Home extends EventTarget {
             case "changed": return this.#takeChanges(event);
             case "status":
                 this.#setOnline(event.isOnline);
-                if (event.isOnline) void this.#catchUp();
-                return;
+                if (!event.isOnline) return;
+                this.watch.plan();
+                return void this.#catchUp();
             case "online":
                 this.endingDevices = event.welcome.endingDevices ?? [];
                 return this.#setOnline(true);
@@ -423,7 +427,8 @@ export class Home extends EventTarget {
     }
 
     /** @param {import("../../protocol/actions.js").Frame} frame */
-    #takeFrame({ presence, typing, groupReceipt, request, error }) {
+    #takeFrame({ presence, typing, groupReceipt, request, error, pong }) {
+        if (pong) this.watch.plan();
         if (error && delays.includes(error.code)) this.delays.set(error.to, error.code);
         if (presence) this.presence.set(presence.user, presence);
         if (groupReceipt) this.groupReceipts.set(groupReceipt.group, groupReceipt);

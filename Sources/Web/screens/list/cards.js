@@ -1,10 +1,17 @@
 import { make } from "../../elements/make.js";
 import { button } from "../../elements/parts.js";
 import { t } from "../../languages/text.js";
-import { go } from "../../wording/route.js";
-import { clock, deviceTitle, fullDate, list } from "../../wording/words.js";
+import { stored } from "../home/watch.js";
 
-/** @typedef {{ key: string, text: string, yes: [string, () => unknown], no: [string, () => unknown] }} Card */
+/** @typedef {[string, () => unknown]} Answer */
+/**
+ * With `about`, a card is drawn again for the next thing of its kind.
+ *
+ * @typedef {{ key: string, text: string, yes: Answer, no: Answer, other?: Answer, about?: unknown }} Card
+ */
+
+/** @type {typeof import("./warnings.js") | undefined} It loads with the first warning. */
+let warnings;
 
 /**
  * What the person should decide, the most urgent first. The key is the title.
@@ -13,36 +20,16 @@ import { clock, deviceTitle, fullDate, list } from "../../wording/words.js";
  * @returns {Generator<Card>}
  */
 export function* cardsOf(home) {
-    const { client, endingDevices, notifier } = home;
-    const toDevices = () => go("settings", "devices");
-    if (client.trust.newDevices.length > 0) {
-        yield {
-            key: t("A device was added to your account"), text: t("It reads all your messages from now on."),
-            yes: [t("See or remove it"), toDevices], no: [t("It is mine"), () => client.knowDevices()],
-        };
-    }
-    yield* home.backups.warnings;
-    if (client.trust.isRestoreNew) {
-        const backupAtMs = client.trust.lostSinceMs ?? client.trust.lostMs?.[0] ?? 0;
-        yield {
-            key: t("The server was restored from a backup"),
-            text: t("Messages since {date}, {time} may be missing. Changes of groups, blocks, devices and your "
-                + "password may be undone.", { date: fullDate(backupAtMs), time: clock(backupAtMs) }),
-            yes: [t("Devices"), toDevices], no: [t("Close"), () => client.knowRestore()],
-        };
-    }
-    if (endingDevices.length > 0) {
-        const soonest = fullDate(Math.min(...endingDevices.map(({ endsAtMs }) => endsAtMs)));
-        const devices = list(endingDevices.map(({ name }) => deviceTitle(name)));
-        const dismiss = () => {
-            home.endingDevices = [];
+    const { client: { trust }, watch, notifier } = home;
+    if (warnings) yield* warnings.warningsOf(home);
+    else if (watch.isPasswordNew || watch.known.newLogins?.length || trust.newDevices.length || trust.isCodeNew
+        || trust.isCodeUnknown || trust.isRestoreNew || home.backups.problem || home.endingDevices.length
+        || stored("theft").sinceMs) {
+        // A browser may remember that an address has failed. The next change tries again.
+        return void import("./warnings.js").catch(() => import(`./warnings.js#${Date.now()}`)).then((loaded) => {
+            warnings = loaded;
             home.note();
-        };
-        yield {
-            key: t("{devices}: away for long", { devices }),
-            text: t("What stays away is logged out from {date} on. Open Roost there to keep it.", { date: soonest }),
-            yes: [t("Devices"), toDevices], no: [t("Not now"), dismiss],
-        };
+        }, console.warn);
     }
     if (notifier.state === "undecided" && home.chats.size > 0) {
         yield {
@@ -55,5 +42,6 @@ export function* cardsOf(home) {
 }
 
 /** @param {Card} card */
-export const drawCard = ({ key, text, yes, no }) => make("section", { class: "card" }, make("h2", {}, key),
-    make("p", {}, text), make("div", { class: "btns" }, button(...yes, "btn main"), button(...no)));
+export const drawCard = ({ key, text, yes, no, other }) => make("section", { class: "card" }, make("h2", {}, key),
+    make("p", {}, text),
+    make("div", { class: "btns" }, button(...yes, "btn main"), button(...no), other && button(...other)));

@@ -132,8 +132,8 @@ export class Gate extends HTMLElement {
     /**
      * @param {Door} door
      * @param {((account: Account) => Promise<void>) | undefined} enter Without it, a reset logs nobody in.
-     * @param {Partial<Credentials> & { login?: Promise<import("../../account/sign-on.js").Login> }} [known] What is
-     *     already filled in. Only the person sends it.
+     * @param {Partial<Credentials> & { login?: Promise<import("../../account/sign-on.js").Login>,
+     *     isStolen?: boolean }} [known] What is already filled in. Only the person sends it.
      */
     constructor(door, enter, known = {}) {
         super();
@@ -167,6 +167,14 @@ export class Gate extends HTMLElement {
             ]));
         }
         this.#show(this.#mayCreate ? this.#door : "login");
+        if (this.#known.isStolen) await this.#chooseWayBack(this.#known.name ?? "");
+    }
+
+    /** @param {string} user */
+    async #chooseWayBack(user) {
+        this.#known.name = user;
+        const useCode = this.#offer.passwords ? () => this.#show("recover") : undefined;
+        (await import("../theft/locked-out.js")).chooseWayBack({ user, useCode, useLink: pasteLink });
     }
 
     get #mayCreate() {
@@ -274,6 +282,8 @@ export class Gate extends HTMLElement {
             passwords && door === "login"
                 && button(t("I have a recovery code"), () => this.#show("recover"), "text-btn"),
             door === "recover" && button(t("Go to the login"), () => this.#show("login"), "text-btn"),
+            ["login", "recover"].includes(door) && button(t("Somebody else has my account"),
+                () => this.#chooseWayBack(nameOrText(name.value)).catch(tell), "text-btn"),
             !this.#mayCreate && make("section", { class: "card" }, make("h2", {}, t("New here?")),
                 make("p", {}, reasonOf(mode === "closed" ? "SIGN_UP_CLOSED" : "INVITATION_NEEDED"))),
             (!this.#mayCreate || isIosHomeScreen) && button(t("I have a link"), pasteLink, "text-btn"),
@@ -297,9 +307,10 @@ export class Gate extends HTMLElement {
      * @returns {Promise<Account>}
      */
     async #logIn(path, credentials) {
-        const session = { ...credentials, deviceName: deviceName() };
-        const before = await loadAccount();
-        if (before?.lastToken && path !== "users" && before.user === credentials.name) {
+        const stored = await loadAccount();
+        const before = stored?.user === credentials.name ? stored : undefined;
+        const session = { ...credentials, deviceName: deviceName(), devicePass: before?.devicePass };
+        if (before?.lastToken && path !== "users") {
             const renewed = await (await import("../../account/renewal.js")).renew(before, path, credentials);
             if (renewed) return renewed;
         }

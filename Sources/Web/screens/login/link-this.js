@@ -3,6 +3,7 @@ import { fill, make } from "../../elements/make.js";
 import { button } from "../../elements/parts.js";
 import { t, tParts } from "../../languages/text.js";
 import { heading } from "../doorstep.js";
+import { stored } from "../home/watch.js";
 import { Pane } from "../pane.js";
 import { isIosHomeScreen } from "../platform.js";
 import { askPassword } from "./proof.js";
@@ -23,17 +24,24 @@ export class LinkThis extends Pane {
 
     begin() {
         const bold = (/** @type {string} */ text) => make("b", {}, text);
+        const isStolen = !!stored("theft").sinceMs;
+        const alone = button(t("I have no other device"), () => this.attempt(() => this.#beginAgain()),
+            isStolen ? "btn wide" : "text-btn");
         fill(this, { class: "form" },
             heading(t("Is it you, {name}?", { name: this.home.user }),
                 t("Let one of your devices say so. Until then this browser can read nothing.")),
+            // After a theft, there is seldom another device.
+            isStolen && make("section", { class: "card" }, make("h2", {}, t("Finish taking your account back")),
+                make("p", {},
+                    t("Use your recovery code. If you have none that works, choose “I have no other device”."))),
+            isStolen && [this.alert, this.#recovery, alone],
             drawSteps([isIosHomeScreen ? t("Open Roost on a device that is logged in, or in Safari on this one")
                 : t("Open Roost on a device that is logged in")],
                 tParts("Go to {settings}, {devices}, {add}",
                     { settings: bold(t("Settings")), devices: bold(t("Devices")), add: bold(t("Add a device")) }),
                 [t("Scan this, or type the letters")]),
-            this.#code, this.#forged, this.alert, this.#recovery,
-            make("div", { class: "btns apart" },
-                button(t("I have no other device"), () => this.attempt(() => this.#beginAgain()), "text-btn"),
+            this.#code, this.#forged, !isStolen && [this.alert, this.#recovery],
+            make("div", { class: "btns apart" }, !isStolen && alone,
                 button(this.home.account.isBack ? t("Log out and delete the chats") : t("Log out"),
                     () => this.attempt(() => this.home.logOut()), "text-btn")));
         const renew = () => this.#isForged || this.#renew();

@@ -58,7 +58,8 @@ async function askToRemove(home, device, name, reload) {
     await askPassword(home.api, {
         title: t("Remove {name}?", { name }), deed: t("Remove"), more: backups.content,
         text: t("It is logged out for good, and cannot read what is written from now on."),
-        act: (password) => backups.takeOver(home).then(() => home.client.removeDevice(device, password)).then(reload),
+        act: (password) => backups.takeOver(home).then(() => home.client.removeDevice(device, password))
+            .then(() => home.watch.knowLogins([device])).then(reload),
     });
 }
 

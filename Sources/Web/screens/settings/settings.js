@@ -16,6 +16,7 @@ export const pages = [
     { name: "storage", title: t("Storage"), symbol: "store" },
     { name: "blocked", title: t("Blocked people"), symbol: "block" },
     { name: "invite", title: t("Invite somebody"), symbol: "invite" },
+    { name: "theft", title: t("Somebody else has my account"), symbol: "shield" },
 ];
 
 /** The list of settings. */

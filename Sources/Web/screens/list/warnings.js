@@ -1,0 +1,96 @@
+import { t } from "../../languages/text.js";
+import { go } from "../../wording/route.js";
+import { clock, deviceTitle, fullDate, list } from "../../wording/words.js";
+import { stored } from "../home/watch.js";
+import { endTakingBack } from "../theft/progress.js";
+
+/** @typedef {import("../home/home.js").Home} Home */
+/** @typedef {import("./cards.js").Answer} Answer */
+/** @typedef {Generator<import("./cards.js").Card>} Cards */
+
+const toDevices = () => go("settings", "devices");
+const toGuide = () => go("settings", "theft");
+/** @type {Answer} */
+const recovery = [t("Recovery"), () => go("settings", "recovery")];
+/** @type {Answer} */
+const theft = [t("Somebody else has my account"), toGuide];
+
+/** @param {Home} home @returns {Cards} */
+function* signsOfTheft(home) {
+    const { client, watch } = home;
+    const { mark, known: { newLogins = [] } } = watch;
+    const { code, isCodeNew, isCodeUnknown, newDevices } = client.trust;
+    if (watch.isPasswordNew) {
+        yield {
+            key: t("Your password was changed"), about: mark,
+            text: t("That did not happen in this browser. If it was not you, act now."),
+            yes: theft, no: [t("That was me"), () => watch.know({ mark })],
+        };
+    }
+    if (newDevices.length > 0) {
+        yield {
+            key: t("A device was added to your account"), text: t("It reads all your messages from now on."),
+            yes: [t("See or remove it"), toDevices], no: [t("It is mine"), () => client.knowDevices()], other: theft,
+        };
+    }
+    if (newLogins.length > 0) {
+        yield {
+            key: t("A new device has logged in"), about: newLogins,
+            text: t("It cannot read your chats. If it was not you, somebody else can log in as you."),
+            yes: [t("Devices"), toDevices], no: [t("That was me"), () => watch.knowLogins(newLogins)], other: theft,
+        };
+    }
+    if (isCodeNew || isCodeUnknown) {
+        const risk = t("Whoever has the code can read your chats. If that was not you, replace it.");
+        yield {
+            key: t("Another device has made a recovery code"), about: code, yes: recovery, other: theft,
+            no: [t("It is mine"), async () => (await import("../settings/code-proof.js")).confirmCode(home)],
+            text: isCodeUnknown ? `${risk} ${t("Until you decide, this device saves no backup.")}` : risk,
+        };
+    }
+}
+
+/**
+ * The rare cards, the most urgent first. `cardsOf` must know the cause of each.
+ *
+ * @param {Home} home
+ * @returns {Cards}
+ */
+export function* warningsOf(home) {
+    const { client, endingDevices, backups } = home;
+    yield* signsOfTheft(home);
+    if (stored("theft").sinceMs) {
+        yield {
+            key: t("Finish taking your account back"), text: t("Check that nobody else can get in."),
+            yes: [t("Go on"), toGuide], no: [t("Close"), () => endTakingBack(home)],
+        };
+    }
+    if (backups.problem) {
+        yield {
+            key: t("Your chats are not being saved"), text: backups.problem,
+            yes: recovery, no: [t("Close"), () => backups.dismiss()],
+        };
+    }
+    if (client.trust.isRestoreNew) {
+        const backupAtMs = client.trust.lostSinceMs ?? client.trust.lostMs?.[0] ?? 0;
+        yield {
+            key: t("The server was restored from a backup"),
+            text: t("Messages since {date}, {time} may be missing. Changes of groups, blocks, devices and your "
+                + "password may be undone.", { date: fullDate(backupAtMs), time: clock(backupAtMs) }),
+            yes: [t("Devices"), toDevices], no: [t("Close"), () => client.knowRestore()],
+        };
+    }
+    if (endingDevices.length > 0) {
+        const soonest = fullDate(Math.min(...endingDevices.map(({ endsAtMs }) => endsAtMs)));
+        const devices = list(endingDevices.map(({ name }) => deviceTitle(name)));
+        const dismiss = () => {
+            home.endingDevices = [];
+            home.note();
+        };
+        yield {
+            key: t("{devices}: away for long", { devices }),
+            text: t("What stays away is logged out from {date} on. Open Roost there to keep it.", { date: soonest }),
+            yes: [t("Devices"), toDevices], no: [t("Not now"), dismiss],
+        };
+    }
+}

@@ -1,0 +1,162 @@
+"""A stolen password and a stolen phone, from the first warning to the account's return."""
+
+import json
+
+from harness.http_client import request
+from harness.operating import finish
+
+from .review import review
+from .test_recovery import NEW_PASSWORD, OTHER_CODE, act, link, make_code, save, type_code
+from .world import PASSWORD, PHONE, nodes, same
+
+THEFT = "Somebody else has my account"
+THIEFS = "stolen horse"
+
+
+def look(tab, name, selector, text=None):
+    tab.see(selector, text)
+    review(tab, f"theft-{name}")
+
+
+def log_in(world, name, password):
+    return request("POST", f"{world.nodes[-1].url}/v1/sessions", {"name": name, "password": password})
+
+
+def confirm(tab, password=NEW_PASSWORD):
+    tab.enter_password(password)
+    tab.see_no("dialog")
+
+
+def renew_code(tab, row):
+    tab.push(row)
+    tab.page.check("#kept")
+    if tab.find("#old-code").count():
+        tab.click("dialog .row", "Go on without these chats")
+    confirm(tab)
+    tab.see(".done", "Your new code has replaced all earlier ones.")
+    same(tab.find(".done").count(), 3)
+
+
+def test_a_stolen_password_and_the_operator(world):
+    mira = world.person("mira", **PHONE)
+    mira.open_chat(mira.name)
+    mira.say("Marmalade")
+    mira.see(".mine:not(:has([href='#t-waiting'], [href='#t-accepted']))")
+    code = make_code(mira)
+    save(mira)
+    mira.go("")
+    thief = world.visit(mira.name, node=-1).log_in()
+    look(mira, "a1-login", ".card", "A new device has logged in")
+    thief.push("I have no other device")
+    confirm(thief, PASSWORD)
+    thief.see(".app")
+    thief.api("PUT", "me/password", {"password": PASSWORD, "newPassword": THIEFS})
+
+    look(mira, "a2-logged-out", "h1", "This browser was logged out")
+    mira.push(THEFT)
+    look(mira, "a3-ways", "dialog", "I have a recovery code")
+    mira.click("dialog .row", "None of this works")
+    look(mira, "a4-operator", "dialog code", f"roost user take-back {mira.name}")
+    data = world.nodes[0].folder / "data"
+    taken = finish(world.options.roost, "user", "take-back", mira.name, "--yes", "--json", "--data", data)
+    thief.see("h1", "This browser was logged out")
+    mira.push("I have a link")
+    mira.page.fill("#field-0", f"{mira.url}#reset={json.loads(taken.stdout)['code']}")
+    mira.press("Enter")
+    mira.see("h1", "Choose a new password")
+    mira.enter_password(NEW_PASSWORD)
+    look(mira, "a5-unlinked", ".gate .card", "I have no other device")
+    mira.push("I have no other device")
+    confirm(mira)
+    look(mira, "a6-finish", ".app .card", "Finish taking your account back")
+    mira.push("Go on")
+    renew_code(mira, "Make a code")
+    mira.push("Bring back lost chats")
+    mira.page.fill("#code", code)
+    mira.push("Look for backups")
+    mira.push("Bring them back")
+    mira.see_no("dialog")
+    mira.push("Done")
+    mira.see(".list .row", "Marmalade")
+    mira.see_no(".card", "Finish taking your account back")
+    same(log_in(world, mira.name, THIEFS).status, 401)
+
+
+def test_a_stolen_phone_and_a_linked_device(world):
+    mira = world.person("mira", **PHONE)
+    code, phone = make_code(mira), link(world, mira)
+    mira.see_no("dialog")
+    mira.go("")
+
+    def steal():
+        phone.go("settings/recovery")
+        phone.push("I have forgotten my password")
+        confirm(phone, THIEFS)
+
+    def set_password():
+        mira.page.fill("#code", code)
+        confirm(mira)
+        mira.see(".done", "The present password was set in this browser.")
+
+    steal()
+    look(mira, "b1-password", ".card", "Your password was changed")
+    token = log_in(world, mira.name, THIEFS).json()["token"]
+    mira.until("document.querySelector('.app').home.watch.known.newLogins.length === 1")
+    mira.push(THEFT)
+    review(mira, "theft-b2-guide", lambda tab: tab.see(".row", "My password no longer works"))
+    same(mira.find(".done").count(), 0)
+    mira.push("My password no longer works")
+    look(mira, "b3-new-password", "dialog #code")
+    set_password()
+    # The step opens again while the phone is linked.
+    steal()
+    mira.push("My password no longer works")
+    set_password()
+    mira.push("Log out my other devices")
+    look(mira, "b4-log-out", "dialog #password")
+    confirm(mira)
+    phone.see("h1", "This browser was logged out")
+    same(request("GET", f"{world.nodes[0].url}/v1/me", token=token).status, 401)
+    renew_code(mira, "Replace the code")
+    review(mira, "theft-b5-done")
+    mira.push("Done")
+    mira.page.reload()
+    mira.until("document.querySelector('.app')?.home.watch.mark")
+    same(act(mira, "return [home.watch.isPasswordNew, home.watch.known.newLogins]"), [False, []])
+
+
+def test_only_the_code_confirms_a_code_and_it_leads_back_from_the_login(world):
+    mira = world.person("mira", **PHONE)
+    code = make_code(link(world, mira))
+    mira.see_no("dialog")
+    mira.go("")
+    look(mira, "c1-code", ".card", "Another device has made a recovery code")
+    mira.push("It is mine")
+    mira.page.fill("#code", mira.page.evaluate(OTHER_CODE))
+    mira.push("Use this code")
+    look(mira, "c2-wrong-code", "dialog [role=alert]", "your account has another code")
+    same(act(mira, "return home.backups.save().catch(({ code }) => code)"), "CODE_UNCONFIRMED")
+
+    new = world.visit(mira.name, **PHONE)
+    new.click(".tabs a", "Log in")
+    look(new, "c3-login", "button", THEFT)
+    new.push(THEFT)
+    new.click("dialog .row", "I have a recovery code")
+    type_code(new, code)
+    for label in "Bring them back", "Done", "Go on":
+        new.push(label)
+    renew_code(new, "Replace the code")
+
+
+def test_an_absent_browser_hears_at_its_return(world):
+    """The stored mark is not that of the present password."""
+    mira = world.person("mira")
+    mira.until("document.querySelector('.app').home.watch.mark")
+    sample = json.loads((nodes.ROOT / "Tests/released/records/known-logins").read_text())["browser"]
+    sample["roost logins"]["device"] = act(mira, "return home.account.device")
+    act(mira, "Object.assign(localStorage, value)", {name: json.dumps(value) for name, value in sample.items()})
+    mira.page.reload()
+    for title in "Your password was changed", "A new device has logged in":
+        mira.see(".card", title)
+        mira.push("That was me")
+    mira.see(".card", "Finish taking your account back")
