@@ -9,6 +9,7 @@ import { requestOnce } from "../history/transaction.js";
  * @property {string} device
  * @property {string} token Empty after the server has logged the device out.
  * @property {string} [lastToken] The refused one, while the device may get a new one and keep its keys.
+ * @property {string} [devicePass] Lets the next login go ahead of strangers who guess passwords. It opens nothing.
  * @property {string} [recoveryCode] With which the person has just logged in. It is never stored.
  * @property {boolean} [isBack] An earlier device of the account has left its history here.
  */
@@ -22,8 +23,8 @@ const use = (act, ...how) => requestOnce({ name: "roost", stores: ["account"] },
 export const loadAccount = () => use((store) => store.get(key), "readonly");
 
 /** @param {Account} account */
-export async function keepAccount({ user, device, token, lastToken, isBack }) {
-    const kept = { user, device, token, isBack, ...(lastToken && { lastToken }) };
+export async function keepAccount({ user, device, token, lastToken, isBack, devicePass }) {
+    const kept = { user, device, token, isBack, ...(lastToken && { lastToken }), ...(devicePass && { devicePass }) };
     await use((store) => store.put(kept, key), "readwrite", { durability: "strict" });
 }
 

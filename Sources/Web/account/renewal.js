@@ -30,12 +30,13 @@ export async function keepIfRenewable(account) {
  * @returns {Promise<Account | undefined>} Nothing if this browser must log in as a new device.
  */
 export async function renew(account, path, credentials) {
-    const { user, device } = account;
+    const { user, device, devicePass } = account;
+    const body = { ...credentials, device, devicePass };
     const database = await Database.open(account);
     const own = (await database.load().finally(() => database.close())).get("own");
     if (!own) return undefined;
     /** @param {string} [signature] */
-    const logIn = (signature) => new Api().post(path, { ...credentials, device, signature }).catch((error) => {
+    const logIn = (signature) => new Api().post(path, { ...body, signature }).catch((error) => {
         if (error instanceof Refusal && error.code === "UNKNOWN_DEVICE") return error.answer;
         throw error;
     });
