@@ -20,12 +20,16 @@ class RunningNode(OneNode):
         self.expect_known_files()
 
     def read(self):
-        eventually(self.story.missing, self.node)
+        if not eventually(self.story.missing, self.node):
+            self.read_the_disk()
 
     def save(self):
         # Otherwise the run takes an unchanged account from the earlier backup, and the node meets no damage.
         if not self.backup("--full"):
-            # The block was in the node's cache, so the backup is whole. Only a read of the disk meets the damage.
-            self.site.stop(self.victim)
-            self.site.start(self.victim)
-            self.read()
+            self.read_the_disk()
+
+    def read_the_disk(self):
+        """The block was in the node's cache, so nothing was missing."""
+        self.site.stop(self.victim)
+        self.site.start(self.victim)
+        eventually(self.story.missing, self.node)
