@@ -14,7 +14,7 @@ import { explain, fullDate } from "../../wording/words.js";
 /** @typedef {import("../home/home.js").Home} Home */
 
 /**
- * The keys or members of the first unanswered question, by chat. The server could send other ones just before the click.
+ * The keys or members of the first unanswered question, by chat. The server could send others just before the click.
  *
  * @type {Map<string, string>}
  */
@@ -125,6 +125,7 @@ export function drawHold(home, chat) {
     const name = home.titleOf(chat);
     const hold = holdOf(home, chat);
     const isAboutKeys = hold === "newHolder" ? waitingIn(home, chat) : !["", "noKeys"].includes(hold);
+    if (!hold && chat.startsWith("~")) asked.delete(chat);
     if (isAboutKeys && !asked.has(chat)) asked.set(chat, waitingIn(home, chat));
     const agree = () => (hold === "newHolder" ? agreeToHolder : agreeAsAsked)(home, chat);
     /** @param {string} title @param {string} text @param {...HTMLElement} buttons */
