@@ -62,6 +62,7 @@ export function noteBlock(state, user, isBlocked, atMs) {
 export function followBlocks(state, blocked, startMs) {
     const { blocks = [] } = state.self;
     const news = [...new Set([...blocked, ...blocks.map(({ user }) => user)])]
+        .filter((user) => (lastBlock(state, user)?.startMs ?? 0) < startMs)
         .filter((user) => blocked.includes(user) !== blocksAt(state, user, startMs)).slice(0, 200 - blocks.length)
         .map((user) => ({ user, startMs, endMs: blocked.includes(user) ? undefined : startMs }));
     if (news.length > 0) addBlocks(state, news);

@@ -77,7 +77,9 @@ export class Messages {
     async #isPassed({ chat, author, atMs, message }) {
         if ((await this.#store.named(message, chat)).length > 0) return false;
         const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([chat, 0], [chat, Infinity]), "prev");
-        return (await collect(cursor, 1, (one) => one.author === author && one.message && one.atMs > atMs)).length > 0;
+        const later = await collect(cursor, 1, (one) =>
+            one.author === author && one.message && !isPlaceholder(one) && one.atMs > atMs);
+        return later.length > 0;
     }
 
     /**

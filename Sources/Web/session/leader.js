@@ -76,6 +76,7 @@ export async function lead({ account, database, api, node, share, term, socket, 
             if (action.type === "drained" || (action.type === "trust" && action.trust.repairs)) {
                 repairs = repairs.then(() => commands.repairGroups()).catch(fail);
             }
+            if (action.type === "reconnect") database.isReplaced().then((is) => is && term.end(), () => {});
             if (action.type !== "stop") return share(action);
             // A leader that has slept through its replacement is refused by the database and by the node.
             database.isReplaced().catch(() => false).then((isReplaced) => (isReplaced ? term.end() : share(action)));

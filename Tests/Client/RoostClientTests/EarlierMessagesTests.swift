@@ -4,6 +4,11 @@ import RoostEncryption
 import Testing
 
 struct EarlierMessagesTests {
+    @Test func `the nodes' list begins and ends a block, but backdates none`() {
+        let times = BlockTimes().following(["bob"], at: 10).following([], at: 20).following(["bob"], at: 5)
+        #expect([9, 10, 19, 20].map { times.contains("bob", at: $0) } == [false, true, true, false])
+    }
+
     /// The device was linked in minute 5. Each message is named after its minute.
     @Test(arguments: [(Int64(9), ["2", "3", "4"]), (1, ["2", "3", "1", "4"])])
     func `a later device skips what a restored group hands out again`(restore: Int64, shown: [String]) throws {

@@ -26,6 +26,7 @@ scenario("settings: those of a restore and a block open", async () => {
     same([startMs - 1, startMs, endMs].map(isRefused), [false, true, false]);
     followBlocks(state, [from], endMs + 10);
     followBlocks(state, [], endMs + 20);
+    followBlocks(state, [from], endMs + 5);
     same([9, 10, 19, 20].map((ms) => isRefused(endMs + ms)), [false, true, true, false]);
 
     // This backup has her last change.

@@ -16,9 +16,9 @@ enum CatchUp {
     static func run(_ client: isolated RoostClient) async {
         while !Task.isCancelled {
             do throws(RoostClient.Failure) {
-                try await fetchBlocks(client)
                 try await client.repairGroups()
                 _ = try await client.groups()
+                try await fetchBlocks(client)
                 return try await fetchUnreadCounts(client)
             } catch {
                 _ = await RoostClient.sleep(.seconds(10))

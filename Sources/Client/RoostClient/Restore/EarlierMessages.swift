@@ -59,10 +59,11 @@ struct EarlierMessages {
     }
 
     /// A restored group hands out its unfinished messages again, with their first times and without a list. If this
-    /// device has a later one of the author, then the account had this one.
+    /// device has opened a later one of the author, then the account had this one.
     func receive(unreadable hash: MessageID, _ arrival: Arrival) throws {
         let later: String = """
-            SELECT 1 FROM message WHERE conversation = ? AND author = ? AND time > ? AND hash IS NOT NULL LIMIT 1
+            SELECT 1 FROM message WHERE conversation = ? AND author = ? AND time > ?
+            AND +hash IN (SELECT hash FROM payload) LIMIT 1
             """
         guard Address(arrival.conversation)?.isGroup == true, let start = try start(), arrival.time < start,
             try Restores(history).hasOne(after: start), try !isKnown(hash, arrival),

@@ -32,7 +32,8 @@ public struct BlockTimes: Equatable, Sendable {
 
     /// Adds what the nodes' list of a time shows and no device has told. That never pushes a known entry out.
     public func following(_ blocked: Set<String>, at time: UInt64) -> BlockTimes {
-        let news: [Entry] = blocked.union(entries.map(\.user)).sorted()
+        let changedSince: [String] = entries.filter { $0.start >= time }.map(\.user)
+        let news: [Entry] = blocked.union(entries.map(\.user)).subtracting(changedSince).sorted()
             .filter { blocked.contains($0) != contains($0, at: time) }
             .map { Entry(user: $0, start: time, end: blocked.contains($0) ? nil : time) }
         return BlockTimes(entries + news.prefix(Content.listMax - entries.count))

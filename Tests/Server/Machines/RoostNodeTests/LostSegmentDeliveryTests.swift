@@ -51,7 +51,7 @@ import Testing
         #expect(cluster.messages.contains(.reply(GatewayReply(token: 5, kind: .replicated))))
     }
 
-    @Test mutating func `a late answer does not stand in for a subscription that a damaged owner refuses`() throws {
+    @Test mutating func `a damaged owner says that it has not taken a subscription`() throws {
         cluster.setLinks(of: 2, areUp: true)
         let bob = try cluster.connect("bob", node: 2)
         let found = cluster.messages.first {
