@@ -58,7 +58,7 @@ package struct RegionEvacuation: Sendable {
             }
             for report in reports where moves {
                 // No earlier report counts towards the limit of its author.
-                _ = try await ReportStore(registers: there).add(report, release: .highest)
+                _ = try await ReportStore(registers: there).add(report, release: .highest, createdAt: nil)
                 try await ReportStore(registers: here).close([report])
             }
         } catch let refusal as Denial where refusal == .tooManyInvitations || refusal.kind == .tooMany {
