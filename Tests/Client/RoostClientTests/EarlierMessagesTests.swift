@@ -10,7 +10,7 @@ struct EarlierMessagesTests {
     }
 
     /// The device was linked in minute 5. Each message is named after its minute.
-    @Test(arguments: [(Int64(9), ["2", "3", "4"]), (1, ["2", "3", "1", "4"])])
+    @Test(arguments: [(9, ["2", "3", "4"]), (1, ["2", "3", "1", "4"])] as [(Int64, [String])])
     func `a later device skips what a restored group hands out again`(restore: Int64, shown: [String]) throws {
         let (history, group) = (try TestHistory(), TestHistory.group)
         let hashes = (0...4).map { _ in MessageID.random() }
