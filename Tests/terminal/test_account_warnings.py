@@ -76,7 +76,10 @@ def test_only_a_client_that_asks_gets_hints(node):
     with client.socket:
         use_reset_link(node, "bob")
         client.write({"ping": {"nonce": "7"}})
-        assert nonce.encode() not in client.socket.recv(65536)
+        received = b""
+        while b'"7"' not in received:
+            received += client.socket.recv(65536) or pytest.fail("the node has closed the connection")
+        assert nonce.encode() not in received
         client.write({"ping": {"nonce": nonce}})
         client.read_until(nonce.encode())
         use_reset_link(node, "bob")

@@ -103,7 +103,7 @@ async function enter(account) {
     account.isBack = before?.user === account.user;
     // The provider may have chosen another account without a question.
     if (before?.lastToken && !account.isBack && !await mayDeleteChats()) return location.reload();
-    if (before && !isRenewed) await (account.isBack ? retireAccount(before) : forget(before.user));
+    if (before && !isRenewed) await (account.isBack ? retireAccount(before) : forget(before.user, []));
     await keepAccount(account);
     // Without this, some browsers delete everything after a few weeks.
     void navigator.storage?.persist?.();
@@ -120,10 +120,11 @@ function leave() {
  * Another account may come next: nothing of this one may be left.
  *
  * @param {string} user
+ * @param {string[]} [marks] A login keeps these, because it has just set them.
  */
-async function forget(user) {
+async function forget(user, marks = ["password", "theft"]) {
     leave();
-    for (const name of ["recovery declined", "logins", "password", "theft"]) localStorage.removeItem(`roost ${name}`);
+    for (const name of ["recovery declined", "logins", ...marks]) localStorage.removeItem(`roost ${name}`);
     await Promise.all([forgetAccount(user), deleteLocalStores(), forgetFiles()]);
 }
 

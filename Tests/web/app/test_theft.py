@@ -45,6 +45,7 @@ def test_a_stolen_password_and_the_operator(world):
     code = make_code(mira)
     save(mira)
     mira.go("")
+    mira.until("document.querySelector('.app').home.watch.mark")
     thief = world.visit(mira.name, node=-1).log_in()
     look(mira, "a1-login", ".card", "A new device has logged in")
     thief.push("I have no other device")

@@ -31,6 +31,8 @@ struct KnownLogins: Codable, Equatable, Sendable {
         guard let passwordMark else { return }
         var password: [AccountWarning] = warnings.filter { $0.device == nil }
         if mark != passwordMark, !ownMarks.contains(mark) { password = [.init(device: nil, passwordMark: mark)] }
+        // A restore may bring an earlier password back.
+        ownMarks.removeFirst(ownMarks.firstIndex(of: mark) ?? 0)
         let added: [UInt64] = present.filter { !logins.contains($0) }.compactMap { UInt64($0) }
         // A linked device has its own notice.
         let unlinked: [UInt64] = (warnings.compactMap(\.device) + added).filter { !linked.contains(String($0)) }

@@ -7,7 +7,8 @@ extension AccountWarning {
         return [
             description,
             "if that was not you: quit, and set a new password with roost recovery password",
-            "then in roost chat: \(removal). If that fails, ask the operators to take your account back",
+            "then in roost chat: \(removal). Last: roost recovery new",
+            "if a step is refused, ask the operators at once to take your account back",
         ]
     }
 }

@@ -17,6 +17,7 @@ struct Listener {
         guard await client.state != .needsLink else { throw ChatFailure.notLinked }
         for notice in try await client.takeNewNotices() { Output.warning(await client.explanation(of: notice)) }
         let warnings: AccountWarnings = AccountWarnings(of: client)
+        try await warnings.printNew()
         let warner: Task<Void, any Error> = Task { for try await _ in warnings { try await warnings.printNew() } }
         defer { warner.cancel() }
         try await saveFiles()

@@ -1,3 +1,5 @@
+import { isRecoveryCode } from "../../encryption/chain.js";
+
 /** Each owner of the account sends a hint, the first one before the change is decided. */
 const pauseMs = 500;
 const retryMs = 10_000;
@@ -69,10 +71,10 @@ export class Watch {
         this.mark = passwordMark;
         const present = devices.map(({ device }) => device);
         const { mark, logins = present, newLogins = [], loginAtMs } = this.known;
-        const added = present.filter((id) => !logins.includes(id) && !linked.includes(id));
+        const added = present.filter((id) => !logins.includes(id) && !isRecoveryCode(id));
         this.know({
             mark: mark && this.isPasswordNew ? mark : passwordMark, logins: present,
-            newLogins: [...newLogins.filter((id) => !linked.includes(id)), ...added].slice(-newLoginsMax),
+            newLogins: [...newLogins, ...added].filter((id) => !linked.includes(id)).slice(-newLoginsMax),
             loginAtMs: added.length > 0 ? Date.now() : loginAtMs,
         });
         // A thief's device would not announce what it has added to the chain.

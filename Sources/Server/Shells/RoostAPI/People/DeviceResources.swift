@@ -56,7 +56,12 @@ struct DeviceResources: ClientFeature {
         let caller = try await access.caller(of: request, share: .device)
         let device = try context.device()
         try await linked.allowEnding(device, by: caller) { try await RequestBody.password(request, context) }
-        try await access.change(caller.name, .removeDevice(device))
+        do throws(Denial) {
+            try await access.change(caller.name, .removeDevice(device))
+        } catch {
+            // A read at the same time can restart the round, which then finds its own removal.
+            guard error == .unknownDevice, caller.account.tokenMark(of: device) != nil else { throw error }
+        }
         return Response(status: .noContent)
     }
 }
