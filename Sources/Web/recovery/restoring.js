@@ -122,11 +122,13 @@ export async function versionsFor({ api, client }, typed) {
             sources.push({ device, head, open: (bytes) => openHeadBy(bytes, entries, former) });
         }
     }
+    // An interrupted change of the identity leaves a list that the new chain cannot open.
+    if (!chain.entries.map(deviceOf).includes(keys.own.device)) return sources;
     return [...sources, ...sourcesOf((await api.get("me/backup")).backups, chain, [keys])];
 }
 
 /**
- * Takes over the latest version of each device, and returns the number of its messages. With `readsAll`, no deletion in
+ * Takes over the latest version of each device, and returns the number of new messages. With `readsAll`, no deletion in
  * a backup counts, and the oldest text of a message does.
  *
  * @param {Home} home
@@ -140,8 +142,14 @@ export async function takeOverVersions(home, versions, { devices, skipsDamage, r
     const seen = new Set();
     const isFirst = (/** @type {Saved} */ { chat, id }) => chat && !(id && seen.has(id)) && seen.add(id);
     const records = merge(backups.map((backup) => (readsAll ? backup.records.filter(isFirst) : backup.records)));
+    const count = async () => {
+        let texts = 0;
+        for await (const { type } of home.client.database.everyEntry()) if (type === "text") texts++;
+        return texts;
+    };
+    const before = await count();
     await addMissing(home, records);
-    return records.filter(({ content }) => content).length;
+    return Math.max(0, await count() - before);
 }
 
 /** @param {Home} home @param {Saved[]} records */

@@ -145,6 +145,10 @@ private func sentence(of note: RoostClient.Message.Note?, about author: String) 
     case .devicesReplaced, .devicesOffered: "the server has gone back, and shows other devices of \(author)"
     case .chainsDiffer: "the server shows you and \(author) different devices"
     case .membersDiffer: "the server shows you and \(author) different members"
+    case .identityWentBack:
+        "the server has gone back: \(author) may be another holder of the name, or an ended identity"
+    case .eraseAsked: "\(author) asked to erase the conversation"
+    case .changeRefused: "the server did not accept your change"
     case .stranger: "no member has added \(author), who cannot read this group"
     case .memberReturned: "a restore of the server has brought \(author) back"
     case .memberMissing: "a restore of the server has taken \(author) out"

@@ -136,6 +136,14 @@ package enum BackupFormat {
         return backups.count > 1 ? merged.sorted { $0.atMs ?? 0 < $1.atMs ?? 0 } : merged
     }
 
+    /// The backups without deletions, and with only the first record of each message.
+    static func firstOfEach(_ backups: [[Record]]) -> [[Record]] {
+        var seen: Set<Data> = []
+        return backups.map { records in
+            records.filter { record in record.chat != nil && record.id.map { seen.insert($0).inserted } != false }
+        }
+    }
+
     private static func join(_ later: Record, _ earlier: Record) -> Record {
         guard later.chat != nil, earlier.chat != nil else { return Record(id: later.id) }
         var joined: Record = earlier.edited == true && later.edited != true ? earlier : later

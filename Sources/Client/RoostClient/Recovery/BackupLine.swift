@@ -8,11 +8,13 @@ struct BackupLine: Codable {
     var members: [String]?
     var count: UInt64?
     var lifetimeS: UInt32?
+    var hasGoneBack: Bool?
 
     private static let notes: [String: Message.Note] = [
         "newIdentity": .newIdentity, "devicesReplaced": .devicesReplaced, "restored": .groupRestored,
         "readerLeft": .readerLeft, "backupOlder": .backupOlder, "changeLost": .changeLost,
         "devicesOffered": .devicesOffered, "chainsDiffer": .chainsDiffer, "membersDiffer": .membersDiffer,
+        "eraseAsked": .eraseAsked, "unchanged": .changeRefused,
     ]
     /// The history has a line for each of the `members`, with that member as its author.
     private static let notesOfMembers: [String: Message.Note] = [
@@ -31,6 +33,7 @@ struct BackupLine: Codable {
             case .lifetimeChanged(let seconds): BackupLine(event: "lifetime", lifetimeS: seconds)
             case .erased: BackupLine(event: "erased")
             case .unreadable: BackupLine(event: "unreadable")
+            case .unknown where note == .identityWentBack: BackupLine(event: "newIdentity", hasGoneBack: true)
             default: named.map { BackupLine(event: $0, members: ofMember == nil ? nil : [author]) }
             }
         return try line.map { try History.json($0) }
@@ -62,6 +65,7 @@ struct BackupLine: Codable {
         case "expired": [Entry(body: .missing(count: 1), note: .expired)]
         case "lost": [Entry(body: .missing(count: count ?? 1))]
         case "lifetime": [Entry(body: .lifetimeChanged(seconds: lifetimeS ?? 0))]
+        case "newIdentity" where hasGoneBack == true: [Entry(body: .unknown, note: .identityWentBack)]
         case "erased": [Entry(body: .erased)]
         case "unreadable": [Entry(body: .unreadable)]
         case "undelivered": [Entry(body: .deleted, lifetime: lifetimeS ?? 1)]
@@ -76,4 +80,7 @@ extension RoostClient.Message.Note {
     static let chainsDiffer: Self = Self(rawValue: "chainsDiffer")
     static let membersDiffer: Self = Self(rawValue: "membersDiffer")
     static let stranger: Self = Self(rawValue: "stranger")
+    static let identityWentBack: Self = Self(rawValue: "identityWentBack")
+    static let eraseAsked: Self = Self(rawValue: "eraseAsked")
+    static let changeRefused: Self = Self(rawValue: "changeRefused")
 }

@@ -20,22 +20,38 @@ struct OpenedBackups {
     private(set) var records: [BackupFormat.Record] = []
     private(set) var isDamaged: Bool = false
     private var unopened: [UInt64] = []
+    private var readParts: Set<String> = []
+    private let readsAllVersions: Bool
     private let client: RoostClient
 
     /// Each code must be in the chain, or be that of a backup.
-    init(of client: RoostClient, code: String, _ selection: BackupSelection) async throws(Failure) {
+    init(of client: RoostClient, code: String, _ selection: BackupSelection, retired: Bool = false)
+        async throws(Failure)
+    {
         self.client = client
+        readsAllVersions = retired && selection.readsEarlierVersions
         let (chain, listing) = (try await client.ownChain(), try await client.backupListing())
+        // An interrupted change of the identity leaves a list that the new chain cannot open.
+        let present: [BackupListing.Backup] = listing.backups.filter {
+            !retired || chain.hasAdded(DeviceID($0.code) ?? 0, before: 0)
+        }
         var codes: [String: RecoveryKeys] = [:]
         for one in [code] + selection.earlierCodes {
             let keys: RecoveryKeys = try chain.keys(ofTypedCode: one)
             let id: String = String(keys.own.device)
-            guard keys.isListed(in: chain) || listing.backups.contains(where: { $0.code == id }) else {
-                throw .invalid(reason: "this code opens no backup of this account")
+            let writers: [String] = present.filter { $0.code == id }.map(\.device)
+            let old: [RetiredBackup] = retired ? try await RetiredBackup.all(of: client, code: one) : []
+            guard keys.isListed(in: chain) || !writers.isEmpty || !old.isEmpty else {
+                throw .invalid(
+                    reason: "this code opens no backup of this account. If the server is being upgraded, try later")
             }
             codes[id] = keys
+            for backup in old where selection.includes(backup.writer.rawValue) {
+                guard readsAllVersions || !writers.contains(String(backup.writer)) else { continue }
+                try await add(backup, of: chain.user, code: try RoostClient.code(typed: one))
+            }
         }
-        for listed in listing.backups.suffix(8) {
+        for listed in present.suffix(8) {
             let writer: DeviceID = DeviceID(listed.device) ?? 0
             guard selection.includes(writer.rawValue) else { continue }
             guard let keys = codes[listed.code] else {
@@ -48,8 +64,10 @@ struct OpenedBackups {
             if let head { try await add(head, of: listed.device) } else { isDamaged = true }
         }
         guard selection.skipsDamage || !isDamaged else { throw .backupDamaged }
+        // A thief chooses the time in a head, but not the order in which the nodes list the versions.
+        let asListed: [[BackupFormat.Record]] = backups.map(\.records)
         backups.sort { $0.head.savedAtMs > $1.head.savedAtMs }
-        records = BackupFormat.merge(backups.map(\.records))
+        records = BackupFormat.merge(readsAllVersions ? BackupFormat.firstOfEach(asListed) : backups.map(\.records))
     }
 
     func summary(messages: Int) -> RoostClient.Recovery {
@@ -68,12 +86,22 @@ struct OpenedBackups {
         try history.setValue(saved, named: BackupState.name)
     }
 
+    private mutating func add(_ retired: RetiredBackup, of user: UserName, code: RecoveryCode) async throws(Failure) {
+        for version in retired.versions.suffix(readsAllVersions ? retired.versions.count : 1) {
+            let head: BackupFormat.Head? = try await load(version.head) {
+                try BackupHead.open($0, of: user, entries: retired.path, with: code)
+            }
+            if let head { try await add(head, of: String(retired.writer)) } else { isDamaged = true }
+        }
+    }
+
     private mutating func add(_ head: BackupFormat.Head, of device: String) async throws(Failure) {
         var backup: Backup = Backup(device: device, head: head)
-        for part in head.parts {
+        for part in head.parts where !readsAllVersions || !readParts.contains(part.id) {
             let records: [BackupFormat.Record]? = try await load(part.id) {
                 try Primitives.open($0, key: SecretBytes(Array(part.key)), aad: [])
             }
+            if records != nil { readParts.insert(part.id) }
             if let records { backup.records += records } else { isDamaged = true }
         }
         backups.append(backup)

@@ -8,12 +8,12 @@ extension RoostClient {
     /// The backups of the account, in the order in which their devices were linked.
     public func backups() async throws(Failure) -> [DeviceBackup] { try await DeviceBackup.all(of: self) }
 
-    /// On a linked device: adds the messages of the backups that the present or a replaced code opens. It changes no
+    /// On a linked device: adds the messages of the backups that a code opens, also of retired ones. It changes no
     /// message that is here, and no mark of trust. Then call ``backUp()``.
     public func takeOver(_ selection: BackupSelection, code: String) async throws(Failure) -> Recovery {
         guard state == .ready else { throw .notLinked }
         try await refreshKeys(of: try ownDevice().user)
-        let opened: OpenedBackups = try await OpenedBackups(of: self, code: code, selection)
+        let opened: OpenedBackups = try await OpenedBackups(of: self, code: code, selection, retired: true)
         var added: Int = 0
         try step { step in
             added = try BackupRecords(step.history).takeOver(opened.records)

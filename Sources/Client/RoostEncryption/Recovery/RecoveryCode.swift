@@ -58,6 +58,11 @@ public struct RecoveryKeys: Sendable {
     /// Devices encrypt their backups for it.
     public let prekey: OwnPrekey
 
+    /// Shows the nodes that the login of this device has the code, and may see its retired backups.
+    public func proof(for device: DeviceID) throws(Refused) -> [UInt8] {
+        try own.sign(Array(String(device).utf8), label: "Roost 1 retired")
+    }
+
     /// Whether the chain lists these keys. Then it is genuine: the server cannot derive them for another identity.
     public func isListed(in chain: DeviceChain) -> Bool { chain.keys(of: own.device) == own.keys }
 }

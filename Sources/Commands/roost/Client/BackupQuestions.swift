@@ -1,7 +1,7 @@
 import Foundation
 import RoostClient
 
-/// Names the backups that a command would delete or skip. A person is then asked.
+/// Names the backups that a command would retire or skip. A person is then asked.
 struct BackupQuestions {
     let client: RoostClient
     let isAsking: Bool
@@ -44,17 +44,22 @@ struct BackupQuestions {
         var closed: [DeviceBackup] = all.filter { $0.needsEarlierCode && !selection.leftOut.contains($0.id) }
         for backup in closed { Output.warning("Only an earlier code opens the backup of \(backup.words).") }
         closed.removeAll { $0.device != nil && !removesOthers }
-        if let first = closed.first, !isAsking {
-            throw ChatFailure(
-                "your password is set, but nothing is recovered and no device is removed: that would delete the "
-                    + "backup of \(first.words). To type its code, "
-                    + "run this in a terminal without a pipe or a password. To give it up, add --without \(first.id)")
-        }
         for backup in closed { Output.warning(backup.deletion) }
         guard isAsking, all.contains(where: \.needsEarlierCode) else { return selection }
         while let code = oldCode(isFirst: selection.earlierCodes.isEmpty) { selection.earlierCodes.append(code) }
-        if !closed.isEmpty { try confirm("Your password is set. What your codes do not open is lost. Continue?") }
+        if !closed.isEmpty { try confirm("Your password is set. What your codes do not open is retired. Continue?") }
         return selection
+    }
+
+    /// A recovery reads no retired backup, and must not fail for one.
+    func nameRetired(code: String) async {
+        do {
+            for backup in try await DeviceBackup.all(of: client, code: code) where backup.retiredUntil != nil {
+                Output.warning("Not read: \(backup.words). If chats are missing: roost recovery take-over")
+            }
+        } catch {
+            Output.warning("cannot list the retired backups: \(error)")
+        }
     }
 
     /// It is whole unless a backup that may go stays closed. The save keeps the files of the added messages.
@@ -64,13 +69,16 @@ struct BackupQuestions {
             taken = try await client.takeOver(selection, code: code)
         } catch {
             guard error == .backupDamaged else { throw error }
-            throw ChatFailure("\(error). To keep the rest: roost recovery take-over --skip-damage")
+            throw ChatFailure("\(error). To keep the rest: roost recovery take-over --skip-damage --earlier")
         }
         do {
             try await client.backUp()
         } catch {
             guard error.needsNewCode || error == .codeUnconfirmed else { throw error }
             Output.warning("the backup was not saved: \(error.withAdvice)")
+        }
+        if await !client.hasRecoveryCode {
+            Output.warning("The files of these chats go with the retired backups, unless you run: roost recovery new")
         }
         let closed: [DeviceBackup] = try await client.backups().filter {
             taken.unopened.contains($0.id) && $0.device?.isCurrent != true
@@ -109,9 +117,14 @@ struct BackupQuestions {
 }
 
 extension DeviceBackup {
-    var words: String { "device \(id) (\(device.map { $0.isCurrent ? "this device" : $0.name } ?? "removed"))" }
+    var words: String {
+        let state: String = retiredUntil.map { "retired, kept until \($0.words)" } ?? "removed"
+        return "device \(id) (\(device.map { $0.isCurrent ? "this device" : $0.name } ?? state))"
+    }
 
-    var deletion: String { "This deletes the backup of \(words)." }
+    var deletion: String {
+        "This deletes the backup of \(words) after 14 days. Until then, only `roost recovery take-over` opens it."
+    }
 }
 
 extension [DeviceBackup] {

@@ -56,10 +56,17 @@ struct RecoveryCommand: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
             abstract: "List the backups, in the order in which their devices were linked.")
         @OptionGroup var options: Options
+        @Flag(help: "Also those that were removed lately. Their code comes from standard input or a prompt.")
+        var retired: Bool = false
 
         func run() async throws {
+            let code: String? = retired ? try Reading.code() : nil
             try await options.run { client in
-                for backup in try await client.backups() {
+                let all: [DeviceBackup] =
+                    if let code { try await DeviceBackup.all(of: client, code: code) } else {
+                        try await client.backups()
+                    }
+                for backup in all {
                     print(backup.words.escapedForTerminal + (backup.needsEarlierCode ? ": for an earlier code" : ""))
                 }
             }
@@ -92,19 +99,29 @@ struct RecoveryCommand: AsyncParsableCommand {
 
     struct TakeOver: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "On a linked device: add the chats of other devices' backups.",
-            discussion: "The code comes from standard input or a prompt. It can be one that was replaced.")
+            abstract: "On a linked device: add the chats of other devices' backups, and of retired ones.",
+            discussion: """
+                The code comes from standard input or a prompt. It can be an earlier one, also of an earlier identity: \
+                the server keeps a backup for 14 days after it was removed.
+                """)
         @OptionGroup var options: Options
         @OptionGroup var reading: Reading
+        @Flag(help: "After the theft of a device: also read overwritten versions. Deleted messages can come back.")
+        var earlier: Bool = false
 
         func run() async throws {
             let (code, given) = (try Reading.code(), reading.selection)
             try await options.run { client in
-                let (all, questions) = (try await client.backups(), options.questions(for: client))
+                let all: [DeviceBackup] = try await DeviceBackup.all(of: client, code: code)
+                let questions: BackupQuestions = options.questions(for: client)
                 try all.require(given.leftOut)
                 var selection: BackupSelection = given
                 selection.shown = Set(all.map(\.id))
+                selection.readsEarlierVersions = earlier
                 if given.leftOut.isEmpty { selection.leftOut = try questions.stolen(among: all) }
+                for backup in all where backup.retiredUntil != nil && !selection.leftOut.contains(backup.id) {
+                    Output.warning("Reading the backup of \(backup.words).")
+                }
                 let (words, isWhole): (String, Bool) = try await questions.takeOver(selection, code: code)
                 print(words)
                 guard isWhole else {
@@ -171,8 +188,16 @@ struct RecoveryCommand: AsyncParsableCommand {
             let code: String = try Reading.code()
             let password: String = try options.password("New password: ")
             try await ChatFailure.escaping {
-                try await RoostClient.resetPassword(
-                    of: directory.user, recoveryCode: code, to: password, at: directory.nodes)
+                do throws(RoostClient.Failure) {
+                    try await RoostClient.resetPassword(
+                        of: directory.user, recoveryCode: code, to: password, at: directory.nodes)
+                } catch {
+                    guard error == .wrongRecoveryCode else { throw error }
+                    throw ChatFailure(
+                        "\(error). If somebody has ended this code, it opens your chats for 14 more days: "
+                            + "get the account back from the operator, begin a /new-identity in the chat, "
+                            + "and run: roost recovery take-over")
+                }
             }
             var login: Options = options
             login.client.password = password
@@ -190,6 +215,7 @@ struct RecoveryCommand: AsyncParsableCommand {
             try await login.client.serve(login.user) { client, _ in
                 let selection: BackupSelection = try await options.questions(for: client).beforeRecovery(
                     reading.selection, removesOthers: removeOthers)
+                await options.questions(for: client).nameRetired(code: code)
                 do {
                     print(try await client.recover(selection, code: code, removingOtherDevices: removeOthers).words)
                 } catch let failure as RoostClient.Failure where failure == .backupDamaged {
@@ -217,7 +243,7 @@ struct RecoveryCommand: AsyncParsableCommand {
     }
 
     struct Off: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "End the code, and delete the backups.")
+        static let configuration = CommandConfiguration(abstract: "End the code. The backups go after 14 days.")
         @OptionGroup var options: Options
 
         func run() async throws {
@@ -225,7 +251,8 @@ struct RecoveryCommand: AsyncParsableCommand {
                 try await options.questions(for: client).beforeTurningOff()
                 try await client.removeRecoveryCode(password: try options.password())
             }
-            print("You have no recovery code and no backup now.")
+            print("You have no recovery code now, and no further backup is saved.")
+            Output.warning("For 14 days, the old code still opens the last ones: roost recovery take-over")
         }
     }
 

@@ -46,6 +46,7 @@ function offer(home, versions, offered) {
     openForm({
         title: t("Bring back lost chats"), deed: t("Bring them back"),
         content: [
+            offered.length === 1 && make("p", { class: "soft" }, offered[0].title),
             ...backups.content,
             choice({
                 text: t("Also read earlier versions"), isOn: false,

@@ -42,5 +42,12 @@ struct RecoveryVectorTests {
         #expect(chain.readers.map(\.id) == [writer])
         #expect(try BackupHead.open(vector.head.bytes, of: writer, in: chain, with: keys) == Array(vector.json.utf8))
         #expect(throws: Refused.self) { try BackupHead.open(vector.head.bytes, of: writer, in: chain, with: others) }
+        let first: [UInt8] = chain.entries[0]
+        let head: [UInt8] = vector.head.bytes
+        #expect(try BackupHead.open(head, of: chain.user, entries: [first], with: code) == Array(vector.json.utf8))
+        let unsigned: [UInt8] = Array(first.dropLast(64)) + [UInt8](repeating: 0, count: 64)
+        for entries in [[first, unsigned], [unsigned], [Array(first.prefix(9))], []] {
+            #expect(throws: Refused.self) { try BackupHead.open(head, of: chain.user, entries: entries, with: code) }
+        }
     }
 }

@@ -21,26 +21,6 @@ struct ChatBackupsTests {
         #expect(all.bytes == 1024 && all.contains(file(0)))
     }
 
-    @Test func aProtectedBackupForAnEarlierCodeStaysWhileThereIsRoom() throws {
-        var all = try ChatBackups(stored: [])
-        all.select(1, code: 19, listed: [1, 2])
-        all.select(2, code: 20, listed: [2], keepsOthers: true)
-        #expect(all.backups.map(\.device) == [1, 2])
-    }
-
-    @Test func aProtectedBackupGivesWayToNoOther() throws {
-        var all = try ChatBackups(stored: [])
-        let devices: [DeviceID] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 8]
-        let refused = devices.filter { !all.select($0, code: 20, listed: [$0], keepsOthers: true) }
-        #expect(refused == [9] && all.backups.map(\.device) == Array(devices.prefix(8)))
-        let now = WallTime(clamping: 1_800_000_000_000)
-        all.endProtection(at: now)
-        #expect(!all.keepsAll(at: now))
-        all.protectedUntil = now + .days(3)
-        all.endProtection(at: now)
-        #expect(all.protectedUntil < now && all.keepsAll(at: now + .days(2)) && !all.keepsAll(at: now + .days(3)))
-    }
-
     @Test func aBackupKeepsAFileBeyondItsUploadUntilItIsReleased() throws {
         let (alice, start) = (try #require(UserName("alice")), WallTime(clamping: 1000))
         let upload = StoredFile.Hold(account: alice, since: start, until: start + .days(30))

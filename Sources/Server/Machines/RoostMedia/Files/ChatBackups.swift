@@ -37,34 +37,21 @@ public struct ChatBackups: Equatable, Sendable {
     /// Whether a backup needs this file.
     public func contains(_ file: FileID) -> Bool { kibibytes[ChatBackups.short(file.bytes)] != nil }
 
-    /// Whether no device may drop another's backup. That outlasts the code's protection, because a stolen device is
-    /// still linked when the owner ends that.
-    public func keepsAll(at now: WallTime) -> Bool { protectedUntil > 0 && now < protectedUntil + .days(4) }
-
     /// Ends the protection of the code, also for a node whose clock is hours behind.
     public mutating func endProtection(at now: WallTime) { protectedUntil = min(protectedUntil, now - .days(1)) }
 
     private static func short(_ id: [UInt8]) -> [UInt8] { Array(id.prefix(shortIDBytes)) }
 
     /// Makes the backup of a device the last one, which the other changes concern. That of a device which is no longer
-    /// `listed` goes if its code was replaced, or if its place is needed. With `keepsOthers` it takes both, and the
-    /// result says whether there was a place.
-    @discardableResult
-    public mutating func select(_ device: DeviceID, code: DeviceID, listed: [DeviceID], keepsOthers: Bool = false)
-        -> Bool
-    {
+    /// `listed` goes if its code was replaced, or if its place is needed.
+    public mutating func select(_ device: DeviceID, code: DeviceID, listed: [DeviceID]) {
         let own: Backup = backups.first { $0.device == device } ?? Backup(device: device, code: code)
-        backups.removeAll { $0.device == device }
-        if !keepsOthers || backups.count >= ChatBackups.backupsMax {
-            backups.removeAll { $0.code != code && !listed.contains($0.device) }
-        }
+        backups.removeAll { $0.device == device || $0.code != code && !listed.contains($0.device) }
         if backups.count >= ChatBackups.backupsMax {
-            if keepsOthers { return false }
             backups.remove(at: backups.firstIndex { !listed.contains($0.device) } ?? 0)
         }
         backups.append(own)
         forgetUnused()
-        return true
     }
 
     /// Adds a file to the last backup, if there is room. Attachments leave a fifth of it to the messages.
@@ -92,6 +79,19 @@ public struct ChatBackups: Equatable, Sendable {
         if let last = backups.indices.last { backups[last].files.subtract(files.map(ChatBackups.short)) }
         backups.removeAll { devices.contains($0.device) }
         forgetUnused()
+    }
+
+    /// The complete backups that a later list lacks, and those that have lost their head or a file in it.
+    public func losses(in later: ChatBackups) -> (removed: [Backup], overwritten: [Backup]) {
+        var (removed, overwritten): ([Backup], [Backup]) = ([], [])
+        for old in backups where old.head != nil {
+            if let new = later.backups.first(where: { $0.device == old.device && $0.code == old.code }) {
+                if new.head != old.head || !old.files.isSubset(of: new.files) { overwritten.append(old) }
+            } else {
+                removed.append(old)
+            }
+        }
+        return (removed, overwritten)
     }
 
     private mutating func forgetUnused() {

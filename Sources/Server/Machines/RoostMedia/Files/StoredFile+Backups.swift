@@ -22,11 +22,21 @@ extension StoredFile {
         return true
     }
 
-    /// Ends the hold that this record shows. A later one, which another owner may have, stays.
-    public mutating func release(fromBackupOf user: UserName, at now: WallTime) {
+    /// Ends the hold that this record shows, at once or when the ``RetiredBackups`` no longer need the file. A later
+    /// hold, which another owner may have, stays.
+    public mutating func release(fromBackupOf user: UserName, neededUntil end: WallTime = 0, at now: WallTime) {
         for hold in holds where hold.account == ChatBackups.address(of: user) && !hold.isDeleted {
-            merge(Hold(address: hold.account, since: hold.since, until: now + .days(1), isDeleted: true))
+            if end > 0 {
+                merge(Hold(address: hold.account, since: hold.since + .milliseconds(1), until: min(end, hold.until)))
+            } else {
+                merge(Hold(address: hold.account, since: hold.since, until: now + .days(1), isDeleted: true))
+            }
         }
+    }
+
+    /// Whether the present or the retired backups of an account hold the file.
+    public func isInBackup(of user: UserName) -> Bool {
+        holds.contains { $0.account == ChatBackups.address(of: user) && !$0.isDeleted }
     }
 
     /// The accounts whose holds must be compared with their lists.

@@ -8,18 +8,25 @@ extension StoredFile {
     }
 
     /// Ends the holds of an account and of its profile. A group that shows the file keeps it.
-    public mutating func endHolds(of account: UserName, at now: WallTime) {
-        for hold in holds where !hold.isDeleted && hold.account.whole == Address(account) {
+    public mutating func endHolds(of account: UserName, sparingBackup: Bool = false, at now: WallTime) {
+        for hold in openHolds(of: account, sparingBackup: sparingBackup) {
             merge(Hold(address: hold.account, since: max(now, hold.since), until: hold.until, isDeleted: true))
         }
     }
 
     /// Ends the holds of a name's former holders. Those of the next one stay, also if only another owner knows them.
-    public mutating func endHolds(of name: UserName, releasedAt time: WallTime, at now: WallTime) {
+    public mutating func endHolds(
+        of name: UserName, releasedAt time: WallTime, sparingBackup: Bool = false, at now: WallTime
+    ) {
         // A release in the future comes from a wrong clock, and would take the files of the new holder.
         guard time <= now else { return }
-        for hold in holds where !hold.isDeleted && hold.account.whole == Address(name) && hold.since < time {
+        for hold in openHolds(of: name, sparingBackup: sparingBackup) where hold.since < time {
             merge(Hold(address: hold.account, since: hold.since, until: hold.until, isDeleted: true))
         }
+    }
+
+    private func openHolds(of name: UserName, sparingBackup: Bool) -> [Hold] {
+        let spared: Address? = sparingBackup ? ChatBackups.address(of: name) : nil
+        return holds.filter { !$0.isDeleted && $0.account.whole == Address(name) && $0.account != spared }
     }
 }

@@ -54,7 +54,7 @@ struct AvatarKeeping: Sendable {
             var record = await media.ask(.find(file), goal: .quorum).record
         else { return }
         let now = WallClock.now
-        record.endHolds(of: account.name, at: now)
+        record.endHolds(of: account.name, sparingBackup: true, at: now)
         _ = await media.ask(.copy(file, record), goal: .quorum)
         // Only this request reaches the object in a bucket.
         _ = await media.ask(.delete(file, by: account.name, at: now), goal: .quorum)

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFiles
 import RoostMedia
 import RoostRegisters
 
@@ -12,6 +13,16 @@ public struct DeletedHolders: Sendable {
         case kept
         case deleted
         case released(at: WallTime)
+
+        func applied(to record: StoredFile, of name: UserName, sparingBackup: Bool, at now: WallTime) -> StoredFile {
+            var next: StoredFile = record
+            switch self {
+            case .deleted: next.endHolds(of: name, sparingBackup: sparingBackup, at: now)
+            case .released(let time): next.endHolds(of: name, releasedAt: time, sparingBackup: sparingBackup, at: now)
+            case .kept: break
+            }
+            return next
+        }
     }
 
     private static let knownMax = 1 << 20
@@ -29,11 +40,14 @@ public struct DeletedHolders: Sendable {
         for name in record.holders(at: now) {
             // The name may have got a new holder during the round.
             if fates[name] == .deleted { fates[name] = nil }
-            switch await fate(of: name, asking: registers) {
-            case .deleted: record.endHolds(of: name, at: now)
-            case .released(let time): record.endHolds(of: name, releasedAt: time, at: now)
-            case .kept: break
+            let found: Fate = await fate(of: name, asking: registers)
+            var next: StoredFile = found.applied(to: record, of: name, sparingBackup: false, at: now)
+            if next.isInBackup(of: name) != record.isInBackup(of: name),
+                await BackupRetirement(registers: registers, user: name).mayNeed(FileID(ofParts: record.digests))
+            {
+                next = found.applied(to: record, of: name, sparingBackup: true, at: now)
             }
+            record = next
         }
         return record
     }

@@ -40,9 +40,26 @@ struct ChatBackupResources: ClientFeature {
         var drop: [String]?
     }
 
+    private struct CodeProof: Decodable {
+        let code: String
+        let signature: Data
+    }
+
+    private struct Retired: Encodable {
+        struct Version: Encodable {
+            let head: String
+            let untilMs: UInt64
+        }
+
+        let entries: [Data]
+        let versions: [Version]
+    }
+
     private static let listMax = 100
 
-    var routes: [Route] { [Route("/v1/me/backup", [(.get, read), (.patch, change)])] }
+    var routes: [Route] {
+        [Route("/v1/me/backup", [(.get, read), (.patch, change)]), Route("/v1/me/backup/retired", [(.post, retired)])]
+    }
 
     /// `GET /v1/me/backup`
     func read(_ request: Request, _ context: ResourceContext) async throws -> Response {
@@ -59,6 +76,25 @@ struct ChatBackupResources: ClientFeature {
             files: own.map { Base64URL.encode($0) }.sorted(), bytes: all.bytes, bytesMax: media.limits.backupBytes,
             regions: regions.map(\.description).sorted())
         return try .uncached(listing, request, context)
+    }
+
+    /// `POST /v1/me/backup/retired`. A wrong signature gets the same answer as a code without backups.
+    func retired(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        let caller: AccountAccess.Caller = try await access.caller(of: request)
+        try access.limits.take(.mailbox, .device(caller.name, caller.device))
+        let body: CodeProof = try await RequestBody.decode(CodeProof.self, request, context)
+        guard let code = DeviceID(body.code) else { throw Denial.badRequest("code is no id") }
+        let all: RetiredBackups = try await BackupRetirement(registers: access.registers, user: caller.name).retired()
+        let signed: [UInt8] = Array(String(caller.device).utf8)
+        let proven: Set<[UInt8]> = Set(all.series.filter { $0.code == code }.map(\.codeKey)).filter {
+            Ed25519.isSignature(Array(body.signature), by: $0, label: "Roost 1 retired", signed)
+        }
+        let shown: [Retired] = all.series.filter { $0.code == code && proven.contains($0.codeKey) }.map { one in
+            Retired(
+                entries: one.entries.map { Data($0.bytes) },
+                versions: one.versions.map { Retired.Version(head: "\($0.head)", untilMs: $0.until.milliseconds) })
+        }
+        return try .uncached(["backups": shown], request, context)
     }
 
     /// `PATCH /v1/me/backup`. The list changes before the holds, so no file is kept beyond the limit.
@@ -80,20 +116,22 @@ struct ChatBackupResources: ClientFeature {
         let records: [StoredFile?] = try await files.mapSideBySide { try await find($0) }
         let missing: [FileID] = zip(files, records).filter { $0.1 == nil }.map { $0.0 }
         let kept: [FileID] = try await keep(records, of: files, parts: parts.count, caller, code: code, listed: listed)
+        let retirement: BackupRetirement = BackupRetirement(registers: access.registers, user: caller.name)
         if parts.allSatisfy(kept.contains) {
-            let after: ChatBackups = try await access.registers.updateChatBackups(of: caller.name) { all in
-                let isProtected: Bool = all.keepsAll(at: ExpiryClock.now)
-                guard all.select(caller.device, code: code, listed: listed, keepsOthers: isProtected) else { return }
+            let after: ChatBackups = try await retirement.update { all in
+                all.select(caller.device, code: code, listed: listed)
                 if let file = head.first { all.setHead(file, code: code) }
-                all.remove(
-                    removed + missing.map(\.bytes), backupsOf: dropped.filter { !isProtected && !listed.contains($0) })
+                all.remove(removed + missing.map(\.bytes), backupsOf: dropped.filter { !listed.contains($0) })
             }
             let unused: [FileID] = removed.compactMap { FileID($0) }.filter { !after.contains($0) }
-            _ = try await unused.mapSideBySide { await release($0, of: caller.name) }
+            if !unused.isEmpty {
+                let old: RetiredBackups = try await retirement.retired()
+                _ = try await unused.mapSideBySide { await release($0, of: caller.name, neededUntil: old.needs($0)) }
+            }
         }
         // Recovery may have been turned off meanwhile, and the list emptied before these changes.
         guard try await keys.keys(of: caller.name)?.recoveryCode != nil else {
-            try await access.registers.empty(.backup, of: caller.name)
+            try await retirement.removeAll()
             throw Denial.changedMeanwhile
         }
         let full: [FileID] = files.filter { !kept.contains($0) && !missing.contains($0) }
@@ -111,8 +149,7 @@ struct ChatBackupResources: ClientFeature {
         var foreignBytes: Int = 0
         func add(to all: inout ChatBackups) {
             (held, foreignBytes) = ([], 0)
-            let isProtected: Bool = all.keepsAll(at: ExpiryClock.now)
-            guard all.select(caller.device, code: code, listed: listed, keepsOthers: isProtected) else { return }
+            all.select(caller.device, code: code, listed: listed)
             for (index, file) in files.enumerated() {
                 guard var record = records[index] else { continue }
                 let isCounted: Bool = all.contains(file) || record.isUpload(of: user, at: now)
@@ -147,11 +184,11 @@ struct ChatBackupResources: ClientFeature {
     }
 
     /// If this fails, the owners end the hold at their next check.
-    private func release(_ file: FileID, of user: UserName) async {
+    private func release(_ file: FileID, of user: UserName, neededUntil end: WallTime) async {
         guard case .file(var record) = await media.ask(.find(file), goal: .one).accepted.first?.answer.answer else {
             return
         }
-        record.release(fromBackupOf: user, at: WallClock.now)
+        record.release(fromBackupOf: user, neededUntil: end, at: WallClock.now)
         _ = await media.ask(.copy(file, record), goal: .quorum)
     }
 

@@ -13,12 +13,7 @@ extension RegisterService {
     /// `change` runs again after a conflict.
     @discardableResult
     func updateChatBackups(of user: UserName, _ change: (inout ChatBackups) -> Void) async throws -> ChatBackups {
-        let value: [UInt8] = try await update(ChatBackups.address(of: user)) { stored in
-            var backups = try ChatBackups(stored: stored)
-            change(&backups)
-            return backups.encode()
-        }
-        return try ChatBackups(stored: value)
+        try await BackupRetirement(registers: self, user: user).update(change)
     }
 
     /// Throws if a device has set the password lately.
@@ -39,7 +34,8 @@ extension RegisterService {
                 if try await chatBackups(of: user).contains(file) {
                     record.keep(inBackupOf: user, at: now)
                 } else {
-                    record.release(fromBackupOf: user, at: now)
+                    let end: WallTime = try await BackupRetirement(registers: self, user: user).needs(file)
+                    record.release(fromBackupOf: user, neededUntil: end, at: now)
                 }
             } catch {
                 continue  // The next round asks again.

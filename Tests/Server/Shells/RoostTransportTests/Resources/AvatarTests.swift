@@ -161,6 +161,32 @@ import Testing
         }
     }
 
+    @Test func `a retired backup keeps its files through a deletion and a release`() async throws {
+        try await TestServer.run { server in
+            let (token, ada) = (try await server.register("ada"), try #require(UserName("ada")))
+            let (file, now): (FileID, WallTime) = (FileID(ofParts: []), WallClock.now)
+            let entry: ChainEntry = try #require(ChainEntry([UInt8](repeating: 1, count: ChainEntry.byteCount)))
+            var (list, retired) = (try ChatBackups(stored: []), try RetiredBackups(stored: []))
+            list.select(entry.device, code: entry.device, listed: [])
+            _ = list.add(file, length: 1, isAttachment: false, bytesMax: 5)
+            list.setHead(file, code: entry.device)
+            retired.add(list.backups[0], chain: 1, entries: [entry], at: now)
+            _ = try await server.ask("DELETE", "/v1/me", #"{"password":"correct horse"}"#, token: token)
+            _ = try await server.registers.update(Address(ada).part(.retired)) { _ in retired.encode() }
+            func end(ofFileWith digests: [UInt8]) async -> WallTime {
+                var (round, record) = (DeletedHolders(), StoredFile(length: 1, digests: digests, holds: []))
+                record.keep(by: ada, until: .highest, at: 1)
+                record.keep(inBackupOf: ada, at: now - .days(15))
+                record = await round.removed(from: record, asking: server.registers, at: now + .days(1))
+                return await server.registers.checkingBackups(record, of: file, at: now).keptUntil
+            }
+            let expected: [WallTime] = [now + .days(14), 0]
+            #expect(await [end(ofFileWith: []), end(ofFileWith: [1])] == expected)
+            _ = try await NameRelease(name: ada, access: AccountAccess(registers: server.registers)).run(among: [])
+            #expect(await [end(ofFileWith: []), end(ofFileWith: [1])] == expected)
+        }
+    }
+
     @Test func `a picture is kept as long as it is shown`() async throws {
         try await TestServer.run { server in
             let ada = try await server.register("ada")

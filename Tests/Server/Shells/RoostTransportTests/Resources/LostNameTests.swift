@@ -80,7 +80,7 @@ struct LostNameTests {
         #expect(!scope.contains(bob, listedBy: group))
     }
 
-    @Test func `a release leaves no register to the next holder but its mark`() async throws {
+    @Test func `a release leaves no register to the next holder but its mark and the retired backups`() async throws {
         let parts: [StoredKind] = StoredKind.allCases.filter { $0.rules.place == .ofUser }
         // The release decodes the first two, and the last is a mailbox.
         for part in parts where ![.keys, .home, .withheld].contains(part) {
@@ -91,7 +91,7 @@ struct LostNameTests {
         for part in parts where await registers.perform(.read(Address(bob).part(part))) != .value([]) {
             left.append(part)
         }
-        #expect(left == [.released])
+        #expect(Set(left) == [.released, .retired])
     }
 
     @Test func `an account that is given back at the last moment stays as it is`() async throws {
