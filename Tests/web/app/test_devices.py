@@ -106,7 +106,9 @@ def test_the_server_cannot_delete_the_chats(world):
     mira.page.reload()
     mira.see("h1", "logged out")
     mira.push("Log in again")
-    mira.submit()
+    with mira.page.expect_request("**/v1/sessions") as login:
+        mira.submit()
+    assert '"devicePass":"' in login.value.post_data
     mira.see(".qr")
     same(mira.page.evaluate("sawChats"), False)
     mira.push("I have no other device")

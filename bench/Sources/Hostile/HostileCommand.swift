@@ -35,7 +35,9 @@ struct HostileCommand: AsyncParsableCommand {
         let people = try await AccountPool(nodes: nodes, path: cluster.credentials).accounts(mixed.people)
         let attackers = try await AccountPool(nodes: nodes, path: cluster.credentialsOfAttackers)
             .accounts(hostile.accounts + HostileOptions.accomplices)
-        var run = HostileRun(mixed: mixed, nodes: nodes, servers: servers, people: people)
+        guard let last = people.last else { throw BenchFailure("--people must be at least 1") }
+        var run = HostileRun(
+            mixed: mixed, nodes: nodes, servers: servers, people: people, known: KnownDevice(of: last, nodes: nodes))
         try await run.befriend()
         var report = HostileComparison(
             facts: try RunFacts("hostile", nodes: nodes), options: hostile, alone: try await run.run("alone"))

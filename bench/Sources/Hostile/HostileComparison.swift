@@ -80,6 +80,7 @@ struct HostileComparison: KeptReport {
         let work = [
             days.map { decimal($0.talk.servers.reduce(0) { $0 + $1.cpuSeconds }, 1) } + ["s of CPU, all nodes"],
             days.map { "\($0.errors.values.reduce(0, +))" } + ["errors of honest people"],
+            days.map { "\($0.knownLogins.succeeded) of \($0.knownLogins.tried)" } + ["logins of a known device"],
         ]
         return Columns(rows + gauges + work, heads: days.map(\.name) + [""]).lines
     }

@@ -8,12 +8,14 @@ struct HostileRun {
     let nodes: [NodeAddress]
     let servers: [ServerProcess]
     let people: [AccountFile.Account]
+    let known: KnownDevice
 
     /// The results of one run for honest people, and the resources that the nodes used.
     struct Day: Encodable, Sendable {
         var name: String
         var talk: MixedReport
         var errands: BackgroundRequests.Result
+        var knownLogins: KnownDevice.Result
         var attackers: HostileReport?
 
         /// All errors of honest people: refused requests, and messages that did not arrive as they should.
@@ -24,6 +26,7 @@ struct HostileRun {
             errors["twice"] = talk.counts.duplicates
             errors["out of order"] = talk.counts.misordered
             errors["damaged"] = talk.counts.damaged
+            errors["logins of a known device"] = knownLogins.tried - knownLogins.succeeded
             return errors.filter { $0.value > 0 }
         }
     }
@@ -54,10 +57,12 @@ struct HostileRun {
         let errands = BackgroundRequests(nodes: nodes, people: people)
         let attackers = Attackers()
         let seconds = mixed.seconds
-        let day = Incident(name: name, share: 0) {
+        let day = Incident(name: name, share: 0) { [known] in
+            async let logins: Void = known.run(seconds: seconds)
             async let visits: Void = errands.run(seconds: seconds)
             if let plan { await attackers.ended(try await AttackerPoolCommand.run(plan)) }
             try await visits
+            try await logins
             return ""
         }
         print("\(name): \(seconds) s")
@@ -66,7 +71,9 @@ struct HostileRun {
             people: people.flatMap { $0.devices.prefix(1) },
             incidents: [day], hasAttackers: true
         ).run()
-        return Day(name: name, talk: report, errands: await errands.result, attackers: await attackers.report)
+        return Day(
+            name: name, talk: report, errands: await errands.result, knownLogins: await known.result,
+            attackers: await attackers.report)
     }
 }
 

@@ -37,6 +37,8 @@ package struct AccountResources: ClientFeature {
         var signature: Data?
         /// An existing device of the account, which the new one replaces.
         var replace: String?
+        /// From the answer to this client's last login.
+        var devicePass: String?
         /// The user's name for the device.
         var deviceName: String?
     }
@@ -45,6 +47,7 @@ package struct AccountResources: ClientFeature {
         let user: String
         let device: String?
         let token: String?
+        let devicePass: String?
         let inviter: String?
         let groupsNotJoined: [String]?
     }
@@ -54,6 +57,7 @@ package struct AccountResources: ClientFeature {
         /// A decimal string, because JavaScript's integers are exact only up to 2^53.
         let device: String
         let token: String
+        let devicePass: String
     }
 
     package init(admission: Admission, signOn: SignOn? = nil) {
@@ -92,6 +96,7 @@ package struct AccountResources: ClientFeature {
             throw Denial.badDisplayName
         }
         let session = body.session == true ? newToken(for: name, device: nil, called: deviceName) : nil
+        var pass: DevicePass?
         func make() async throws(Denial) -> Account {
             let record: PasswordRecord
             if let password {
@@ -101,7 +106,10 @@ package struct AccountResources: ClientFeature {
                 record = .unset(salt: admission.random.randomBytes(16))
             }
             let devices: [Account.Device] = session.map { [$0.device] } ?? []
-            return Account(name: name, password: record, devices: devices, profile: Profile(displayName: shown))
+            let account: Account = Account(
+                name: name, password: record, devices: devices, profile: Profile(displayName: shown))
+            pass = session.map { DevicePass(for: $0.token, of: account) }
+            return account
         }
         var welcome = Admission.Welcome()
         if isByOperator {
@@ -111,7 +119,8 @@ package struct AccountResources: ClientFeature {
         }
         let user = User(
             user: name.text, device: session.map { String($0.token.device) }, token: session?.token.text,
-            inviter: welcome.inviter, groupsNotJoined: welcome.groupsNotJoined.isEmpty ? nil : welcome.groupsNotJoined)
+            devicePass: pass?.text, inviter: welcome.inviter,
+            groupsNotJoined: welcome.groupsNotJoined.isEmpty ? nil : welcome.groupsNotJoined)
         return try .uncached(user, status: .created, request, context)
     }
 
@@ -131,7 +140,15 @@ package struct AccountResources: ClientFeature {
 
         let found = try await access.account(named: name)
         let tries = AccountResources.tries(of: request, for: name, found, known, from: context.clientAddress.limitKey)
-        try await passwords.logIn(body.password, to: found, counting: tries.key, client: tries.client)
+        let pass: DevicePass? = found.flatMap { DevicePass(body.devicePass ?? "", of: $0) }
+        let attempt: DevicePass.Attempt? = pass?.use(from: context.clientAddress.limitKey, within: access.limits)
+        do throws(Denial) {
+            try await passwords.logIn(
+                body.password, to: found, counting: attempt?.key ?? tries.key, client: attempt?.client ?? tries.client)
+        } catch {
+            if error.isTemporary { attempt?.giveBack(to: access.limits) }
+            throw error
+        }
         guard let account = found else { throw Denial.wrongCredentials }
         guard account.state == .active else { throw Denial.accountDisabled }
         if let known {
@@ -153,7 +170,7 @@ package struct AccountResources: ClientFeature {
         } else {
             try await add(device, to: account, inPlaceOf: replaced)
         }
-        return try .uncached(answer(token), status: .created, request, context)
+        return try .uncached(answer(token, of: account), status: .created, request, context)
     }
 
     /// Adds a device, or renews the token of an existing one. If there are too many, the error lists them.
@@ -223,7 +240,9 @@ package struct AccountResources: ClientFeature {
         return (token, Account.Device(id: id, secretHash: token.secretHash, addedAt: now, name: name))
     }
 
-    func answer(_ token: AccessToken) -> Session {
-        Session(user: token.user.text, device: String(token.device), token: token.text)
+    func answer(_ token: AccessToken, of account: Account) -> Session {
+        Session(
+            user: token.user.text, device: String(token.device), token: token.text,
+            devicePass: DevicePass(for: token, of: account).text)
     }
 }

@@ -86,7 +86,7 @@ struct GroupAccess: Sendable {
         try await note(address, for: author)
         return try await admitting(others, into: address, by: author) { members async throws(Denial) in
             let group = try group(with: members)
-            return try await change(address, .create(group)) { _ in group.version }
+            return try await change(address, .create(group), countedFor: author) { _ in group.version }
         }
     }
 
@@ -140,9 +140,16 @@ struct GroupAccess: Sendable {
         _ address: Address, _ edit: Group.Edit, by author: UserName, signature: GroupSignature? = nil
     ) async throws(Denial) -> Standing {
         let id = passwords.randomNumber()
+        // A thief may have used the limit up. Each of these undoes a change that was counted.
+        let isFree: Bool
+        switch edit {
+        case .leave, .dissolve, .remove, .demote, .revokeLink: isFree = true
+        default: isFree = false
+        }
         return try await change(
             address,
-            .edit(edit, by: Address(author), id: id, at: WallClock.now, membersMax: membersMax, signature: signature)
+            .edit(edit, by: Address(author), id: id, at: WallClock.now, membersMax: membersMax, signature: signature),
+            countedFor: isFree ? nil : author
         ) { group in
             group.recentChanges.first { $0.id == id }?.version ?? group.version
         }
@@ -151,12 +158,17 @@ struct GroupAccess: Sendable {
     /// Makes a change and waits a while until it is in effect, so that messages sent after the response follow the
     /// change.
     private func change(
-        _ address: Address, _ change: GroupChange, version: (Group) -> GroupVersion
+        _ address: Address, _ change: GroupChange, countedFor author: UserName?, version: (Group) -> GroupVersion
     ) async throws(Denial) -> Standing {
+        if let author { try accounts.limits.take(.event, .account(author)) }
         var answer: RegisterAnswer = await registers.carryOut(.change(address, .group(change)))
         // After a rewind, the first change of an idle group wakes it up.
         for pause in [100, 200, 400] where answer == .refused(reason: Group.Refusal.busy.rawValue) {
             if await waited(pause) { answer = await registers.carryOut(.change(address, .group(change))) }
+        }
+        switch answer {
+        case .refused, .unavailable: if let author { accounts.limits.giveBack(.event, .account(author)) }
+        case .value, .outcomeUnknown: break
         }
         guard let group = try GroupAccess.group(in: answer) else { throw .internalError }
         if group.isDissolved { await removeSettings(of: address) }

@@ -28,10 +28,12 @@ extension AccountAccess {
         guard let token = AccountAccess.token(of: request), let account = try await account(named: token.user),
             account.isToken(token)
         else { throw .unauthenticated }
+        let hasWaited: Bool = try await RequestTurns.current?.take(for: account.name) ?? false
         if request.method != .get, request.method != .head {
             try limits.take(.change, share == .account ? .account(account.name) : .device(account.name, token.device))
         }
-        return Caller(account: account, device: token.device)
+        let caller: Caller = Caller(account: account, device: token.device)
+        return hasWaited ? try await renewed(caller) : caller
     }
 
     /// The caller with its present account. Slow work, such as a password's hash, can outlast a login.

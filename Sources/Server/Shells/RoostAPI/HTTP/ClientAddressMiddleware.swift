@@ -3,7 +3,7 @@ import Hummingbird
 import RoostCore
 import RoostTransport
 
-/// Copies the client's address from the port's header into the request context.
+/// Copies the client's address from the port's header into the request context, and sets the request's turns.
 struct ClientAddressMiddleware: RouterMiddleware {
     func handle(
         _ request: Request, context: ResourceContext, next: (Request, ResourceContext) async throws -> Response
@@ -13,6 +13,7 @@ struct ClientAddressMiddleware: RouterMiddleware {
         }
         var context = context
         context.clientAddress = address
-        return try await next(request, context)
+        let turns: RequestTurns = RequestTurns(channel: context.channel, client: address)
+        return try await RequestTurns.$current.withValue(turns) { try await next(request, context) }
     }
 }

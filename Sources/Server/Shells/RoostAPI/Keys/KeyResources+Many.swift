@@ -52,12 +52,7 @@ extension KeyResources {
         var bytes = 0
         repeat {
             let next = Array(wanted[outcomes.count...].prefix(KeyResources.readsAtOnce))
-            let work = ExtraWork(units: next.count * Limits.requestWork, client: context.clientAddress)
-            do {
-                try await context.channel.triggerUserOutboundEvent(work).get()
-            } catch {
-                throw Denial.unavailable  // The client has gone.
-            }
+            _ = try await RequestTurns.current?.take(for: caller.name, extraUnits: next.count * Limits.requestWork)
             let read: [Outcome] = try await next.mapSideBySide {
                 await outcome(of: $0.name, from: $0.from, for: caller)
             }

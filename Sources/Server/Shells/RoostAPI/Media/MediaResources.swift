@@ -12,6 +12,8 @@ struct MediaResources: ClientFeature {
     let access: AccountAccess
     let media: any MediaService
     let transfers: TransferShares
+    /// Downloads of a single piece hold a quarter of the memory, and a screen may show a hundred small pictures.
+    let smallTransfers: TransferShares = TransferShares(countMax: 256)
 
     struct LinkRequest: Decodable {
         let type: String?
@@ -140,8 +142,7 @@ struct MediaResources: ClientFeature {
                 try await writer.finish(nil)
             }
         }
-        // A single piece is handed to the socket at once, and a screen may show a hundred small pictures.
-        let transfer = range.count > FilePieces.bytesMin ? try transfers.begin(for: reader) : nil
+        let transfer = try (range.count > FilePieces.bytesMin ? transfers : smallTransfers).begin(for: reader)
         let first = isForHead ? nil : try await FilePieces(file, range, media: media).next()
         return ResponseBody(contentLength: range.count) { writer in
             defer { withExtendedLifetime(transfer) {} }
@@ -154,6 +155,7 @@ struct MediaResources: ClientFeature {
                 try await channel.eventLoop.submit {}.get()
                 next = try await following
             }
+            // This waits while the socket is full, so a download that nobody reads stays in its share.
             try await writer.finish(nil)
         }
     }

@@ -17,15 +17,18 @@ final class TransferShares: Sendable {
         deinit { shares.end(of: client) }
     }
 
-    /// Six browsers open 36 connections. This many transfers hold about 64 MiB.
-    private static let countMax = 64
-
+    private let countMax: Int
     private let counts = Mutex<[LimitKey: Int]>([:])
+
+    /// Six browsers open 36 connections. The default number of transfers holds about 64 MiB.
+    init(countMax: Int = 64) {
+        self.countMax = countMax
+    }
 
     /// Throws if the client has used up its share.
     func begin(for client: LimitKey) throws(Denial) -> Transfer {
         try counts.withLock { counts throws(Denial) in
-            guard counts[client, default: 0] < TransferShares.countMax else {
+            guard counts[client, default: 0] < countMax else {
                 throw Denial(
                     .tooMany, .rateLimited, "too many uploads and downloads at once: wait until one has ended",
                     retryS: 2)

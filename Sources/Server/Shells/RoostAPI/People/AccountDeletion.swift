@@ -34,9 +34,60 @@ public struct AccountDeletion: Sendable {
 
     /// Deletes an account, unless that is done. After a failure it may be closed, and a retry continues the deletion.
     package func end(_ name: UserName) async throws(Denial) {
-        let account = try await access.change(name, .close)
-        guard account.state != .deleted else { return }
-        for kind in StoredKind.allCases.sorted(by: { $0.rules.deletion < $1.rules.deletion }) {
+        try await takeSteps(for: name, emptying: .retired)
+    }
+
+    /// The same at the account's own request, which may be a thief's. So its chat backups are only retired.
+    func endOnRequest(of name: UserName) async throws(Denial) {
+        try await BackupRetirement(registers: access.registers, user: name).retireAll()
+        try await takeSteps(for: name)
+    }
+
+    /// After a failure, ``resume(after:)`` does the rest. It leaves the `extra` part, so that goes first.
+    private func takeSteps(for name: UserName, emptying extra: StoredKind? = nil) async throws(Denial) {
+        guard let found = try await access.account(named: name) else { throw .unknownUser }
+        if let extra, found.state == .deleted { try await access.registers.empty(extra, of: name) }
+        guard found.state != .deleted else { return }
+        // It goes on without the note, because the list's slot must not stop all deletions.
+        let turn: UInt32 = .random(in: 0 ... .max)
+        await OpenDeletions.set(turn, of: name, in: access.registers)
+        do throws(Denial) {
+            let account: Account = try await access.change(name, .close)
+            if let extra { try await access.registers.empty(extra, of: name) }
+            try await finish(account)
+        } catch {
+            await OpenDeletions.set(turn, of: name, in: access.registers)
+            throw error
+        }
+        await OpenDeletions.set(nil, of: name, expected: turn, in: access.registers)
+    }
+
+    /// Finishes the deletions that nobody has taken up since the `earlier` list was read. It closes no account.
+    /// Returns the list for the next call.
+    package func resume(after earlier: OpenDeletions) async throws(Denial) -> OpenDeletions {
+        let present: OpenDeletions = try await access.registers.record(OpenDeletions.self) ?? OpenDeletions()
+        for (text, old) in present.turns where earlier.turns[text] == old {
+            let turn: UInt32 = .random(in: 0 ... .max)
+            guard let name = UserName(text),
+                await OpenDeletions.set(turn, of: name, expected: old, in: access.registers)
+            else { continue }
+            do throws(Denial) {
+                if let account = try await access.account(named: name) { try await finish(account) }
+                await OpenDeletions.set(nil, of: name, expected: turn, in: access.registers)
+            } catch {
+                // It stays in the list, and must not hold up the others.
+            }
+        }
+        return present
+    }
+
+    private func finish(_ account: Account) async throws(Denial) {
+        for kind in StoredKind.allCases.sorted(by: { $0.rules.deletion < $1.rules.deletion })
+        where kind.rules.deletion != .keep && kind.rules.deletion != .byOwners {
+            // Another node may have finished meanwhile, and the name may even have a new holder.
+            guard let present = try await access.account(named: account.name), present.state == .closing,
+                present.password == account.password
+            else { return }
             try await delete(kind, of: account)
         }
     }

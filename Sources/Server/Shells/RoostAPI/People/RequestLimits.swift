@@ -16,6 +16,8 @@ extension RequestRates {
         .mailbox: Rate(burst: 120, interval: .milliseconds(500)),
         .change: Rate(burst: 600, interval: .milliseconds(500)),
         .chain: Rate(burst: 20, interval: .seconds(24 * 60 * 60 / 20)),
+        .pass: Rate(burst: 10, interval: .seconds(360)),
+        .passes: Rate(burst: 40, interval: .seconds(90)),
     ]
 }
 
@@ -38,6 +40,12 @@ public final class RequestLimits: Sendable {
         case change
         /// Changes of a device chain, for each device. Contacts store the chain for ever.
         case chain
+        /// Login attempts that go ahead of strangers, for each device pass.
+        case pass
+        /// The same for all passes of an account, because each login makes a new one, and for each address.
+        case passes
+        /// Changes of groups, for each author. Their events wait in all members' mailboxes, however full these are.
+        case event
     }
 
     /// A table with its own lock. The lock is held for a short time that does not depend on the number of requests.
@@ -97,13 +105,16 @@ public final class RequestLimits: Sendable {
         do throws(Denial) {
             return try await body()
         } catch {
-            if error.isTemporary {
-                let tableKey = key.tableKey
-                counters[kind]?.table.withLock { table in
-                    for _ in 0..<count { table.giveBack(tableKey) }
-                }
-            }
+            if error.isTemporary { giveBack(kind, key, count: count) }
             throw error
+        }
+    }
+
+    /// Uncounts requests.
+    func giveBack(_ kind: Kind, _ key: LimitKey, count: Int = 1) {
+        let tableKey = key.tableKey
+        counters[kind]?.table.withLock { table in
+            for _ in 0..<count { table.giveBack(tableKey) }
         }
     }
 }

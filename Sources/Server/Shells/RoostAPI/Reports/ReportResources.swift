@@ -1,6 +1,7 @@
 import HTTPTypes
 import Hummingbird
 import RoostCore
+import RoostRegisters
 import RoostTransport
 
 /// `POST /v1/reports`: a person shows a message to the operators.
@@ -29,7 +30,9 @@ public struct ReportResources: ClientFeature {
         let report = try MessageReport(claim, by: reporter, now: WallClock.now)
         guard try await wasEverTaken(author, for: reporter) else { throw Denial.unknownUser }
         let release: WallTime? = try await access.releaseTime(of: reporter)
-        if try await ReportStore(registers: access.registers).add(report, release: release) { onReport(report) }
+        let created: [UInt8] = try await access.registers.perform(.read(Address(reporter).part(.created))).value()
+        let store: ReportStore = ReportStore(registers: access.registers)
+        if try await store.add(report, release: release, createdAt: AccountDirectory.time(created)) { onReport(report) }
         var response: Response = try Receipt(id: report.id).response(from: request, context: context)
         response.status = .created
         return response

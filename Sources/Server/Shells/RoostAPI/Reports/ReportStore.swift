@@ -23,8 +23,9 @@ public struct ReportStore: Sendable {
     }
 
     /// Stores a report. Returns `false` if it was there before. Reports from before the `release` of the reporter's
-    /// name are those of another person.
-    func add(_ report: MessageReport, release: WallTime?) async throws -> Bool {
+    /// name are those of another person. `createdAt` is the time of the reporter's account, if it has one.
+    func add(_ report: MessageReport, release: WallTime?, createdAt: WallTime? = nil) async throws -> Bool {
+        let room: Int = Self.room(forAccountOf: createdAt ?? 0, at: report.reportedAtMs)
         var isNew = false
         try await registers.update(Shelf.self, key: Self.key(of: report)) { shelf in
             let reports: [MessageReport] = shelf?.reports ?? []
@@ -34,7 +35,7 @@ public struct ReportStore: Sendable {
                 throw Self.refusal("you have \(Self.reportsPerPersonMax) open reports")
             }
             shelf = Shelf(reports: reports + [report])
-            guard try JSONEncoder().encode(shelf).count <= Self.shelfBytesMax else {
+            guard try JSONEncoder().encode(shelf).count <= room else {
                 throw Self.refusal("this server has too many open reports")
             }
             isNew = true
@@ -69,6 +70,12 @@ public struct ReportStore: Sendable {
                 shelf?.reports.removeAll { closed.contains($0) }
             }
         }
+    }
+
+    /// How far an account may fill a shelf. Accounts cost nothing, but their age does.
+    private static func room(forAccountOf createdAt: WallTime, at now: WallTime) -> Int {
+        if now < createdAt + TimeSpan.days(1) { return shelfBytesMax / 2 }
+        return now < createdAt + TimeSpan.days(30) ? shelfBytesMax * 3 / 4 : shelfBytesMax
     }
 
     private static func key(of report: MessageReport) -> String { "\(SHA256.hash64(of: report.reporter) % shelves)" }

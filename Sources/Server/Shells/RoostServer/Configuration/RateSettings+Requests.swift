@@ -10,6 +10,8 @@ extension RateSettings {
         rates[.login] = RateSettings.perMinute(loginsPerMinute, burstMinutes: 2)
         rates[.account] = RateSettings.perMinute(accountsPerMinute, burstMinutes: 20)
         rates[.group] = RateSettings.perMinute(groupsPerMinute, burstMinutes: 10)
+        // By default 5,000, enough to fill four groups one by one, and then one a minute.
+        rates[.event] = rates[.group].map { Rate(burst: $0.burst * 100, interval: $0.interval * 5) }
         return rates
     }
 

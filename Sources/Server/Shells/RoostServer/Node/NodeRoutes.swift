@@ -71,9 +71,9 @@ struct NodeRoutes {
         let meter = NodeMeter(
             settings, control: control, registry: registry, https: https, drain: drain, push: push.serviceMonitor,
             bucket: media.bucket)
+        let deletion: AccountDeletion = AccountDeletion(registers: registers, media: files, departures: departures)
         let shared = Administration.Accounts(
-            admission: admission, directory: accounts, mailboxes: mailboxes,
-            deletion: AccountDeletion(registers: registers, media: files, departures: departures))
+            admission: admission, directory: accounts, mailboxes: mailboxes, deletion: deletion)
         var administration = Administration(
             settings, port: operators, accounts: shared, losses: losses, drain: drain,
             measure: { await meter.contribution() }, logger: logger)
@@ -82,6 +82,7 @@ struct NodeRoutes {
             AccountRelay(mailboxes: mailboxes, control: control), FileBackupResources(control: control, media: media),
             ChangeRelay(control: control, losses: losses),
         ])
-        (admin, services) = (administration.router, administration.services + expiry + [meter])
+        let own: [any Service] = [DeletionRounds(deletion: deletion), meter]
+        (admin, services) = (administration.router, administration.services + expiry + own)
     }
 }

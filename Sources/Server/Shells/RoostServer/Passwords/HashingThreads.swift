@@ -126,8 +126,11 @@ final class HashingThreads: Sendable {
                 state.running += 1
                 return (true, nil)
             }
-            // A device has shown its token. One that guesses gets to the idle threads, where that does not count.
-            if case .low = priority, case .device = job.client { state.setProven(job.client, true) }
+            // A device has shown its token or pass. That does not count at the idle threads, where guessers get.
+            switch (priority, job.client) {
+            case (.low, .device), (.low, .pass): state.setProven(job.client, true)
+            default: break
+            }
             return (false, state.add(job))
         }
         refused?.waiter.resume(returning: .failure(overload))

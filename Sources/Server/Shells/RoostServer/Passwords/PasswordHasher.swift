@@ -119,7 +119,9 @@ public final class PasswordHasher: PasswordService {
         let logsInOften = logins.withLock { $0.wait(PasswordHasher.key(of: salt), now: surroundings.now()) != nil }
         // Many people behind one address may log in at once.
         let isExcused: @Sendable ([UInt8]) -> Bool = { !logsInOften && constantTimeEqual($0, expected) }
-        let isPrompt = !triesOften && !logsInOften && hashing.withLock { $0.insert(client.tableKey).inserted }
+        // A pass has few attempts. They must outlast typing errors, and the logins of the account's other devices.
+        let mayBePrompt: Bool = if case .pass = client { true } else { !triesOften && !logsInOften }
+        let isPrompt = mayBePrompt && hashing.withLock { $0.insert(client.tableKey).inserted }
         defer { if isPrompt { hashing.withLock { _ = $0.remove(client.tableKey) } } }
         return try await (isPrompt ? threads : idleThreads).run(for: client, isExcused: isExcused) { [surroundings] in
             surroundings.hash(parameters, password.bytes, salt)

@@ -54,13 +54,14 @@ public struct ClientPort: Sendable {
         gate = configuration.connections.map { bounds in ConnectionGate(bounds) { onEvent(.crowdedOut($0)) } }
         listenerGuard = ListenerGuard(blockDuration: configuration.addressBlockDuration, onEvent: onEvent)
         var loops: [ObjectIdentifier: ClientPortLoop] = [:]
+        let credits: TokenCredits = TokenCredits()
         for loop in group.makeIterator() {
             let delegate = delegate(loop)
             let pauses = LoopPauses(
                 interval: configuration.pollInterval ?? TimeSpan(nanoseconds: 0),
                 onlyWhenBusy: configuration.pausesOnlyWhenBusy, on: loop, delegate: delegate)
             let scheduler = configuration.work.map {
-                WorkScheduler(guaranteed: $0, on: loop, pauses: pauses, onEvent: onEvent)
+                WorkScheduler(guaranteed: $0, credits: credits, on: loop, pauses: pauses, onEvent: onEvent)
             }
             loops[ObjectIdentifier(loop)] = ClientPortLoop(
                 eventLoop: loop, delegate: delegate, scheduler: scheduler, pauses: pauses,

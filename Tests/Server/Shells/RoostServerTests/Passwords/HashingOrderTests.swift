@@ -109,6 +109,21 @@ struct HashingOrderTests {
         }
     }
 
+    @Test func `a device with a pass goes before a flood from many addresses, also after typing errors`() async throws {
+        try await machine.run { hasher in
+            let (password, name) = (try #require(Password("known")), try #require(UserName("ann")))
+            for _ in 0..<3 { _ = try await hasher.matches(password, nil, for: .pass(name, 1)) }
+            machine.with { $0.heldHashes = 3..<5 }
+            for client in 1...20 as ClosedRange<UInt32> { start(client, at: hasher) }
+            try await wait { refused.count == 11 && begun.count == 4 }
+            let known = Task { try await hasher.matches(password, nil, for: .pass(name, 1)) }
+            try await wait { refused.count == 12 }
+            machine.with { $0.heldHashes = 0..<0 }
+            _ = try await known.value
+            #expect(begun[4] == "known")
+        }
+    }
+
     @Test func `a client that has mistyped twice goes before a flood`() async throws {
         try await machine.run { hasher in
             for client in [1, 9] as [UInt32] { try await guess(client, times: 2, at: hasher) }

@@ -82,6 +82,8 @@ final class TestServer: Sendable {
         let (listeners, announce) = AsyncStream.makeStream(of: (any Channel).self)
         var logger = Logger(label: "test")
         logger.logLevel = .critical
+        let reports = ReportResources(registers: registers, limits: RequestLimits(rates)) { _ in }
+        let features: [any ClientFeature] = [HealthResources(health), reports]
         let application = Application(
             router: ResourceRouter.make(
                 admission: Admission(
@@ -90,7 +92,7 @@ final class TestServer: Sendable {
                 mailboxes: mailboxes, media: media, push: SilentPush(),
                 departures: departures + [GroupDeparture(registers: registers, passwords: passwords)],
                 allowedOrigins: allowedOrigins,
-                others: [HealthResources(health)] + (servesWeb ? WebFileResource.all : [])),
+                others: features + (servesWeb ? WebFileResource.all : [])),
             server: clients.server(), configuration: .init(address: .hostname(host, port: 0)),
             onServerRunning: { channel in
                 announce.yield(channel)

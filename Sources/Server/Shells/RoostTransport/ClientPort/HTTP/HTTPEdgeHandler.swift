@@ -31,6 +31,14 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         case ended
     }
 
+    /// What a request costs its account if its token is valid.
+    private struct Bill {
+        let token: Int
+        let work: Int
+        /// The part that the address has paid.
+        let advance: Int
+    }
+
     let configuration: ClientPortConfiguration
     /// The WebSocket state of this event loop; `nil` for a port without WebSockets.
     let loop: ClientPortLoop?
@@ -67,6 +75,11 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     private var hasHeldRead = false
     /// The work of refused requests. It is counted with the next request, whose read may have begun already.
     private var refusalWork = 0
+    /// What the address has paid for the connection, until the first request.
+    private var openingWork: Int = 0
+    /// For the latest request, until its token is checked.
+    private var bill: Bill?
+    private var hasClientLeft: Bool = false
     /// A request that waits for its client's share. A proxy may open a connection for each request, so it is not
     /// enough to delay the next one.
     private var heldRequest: [HTTPServerRequestPart]?
@@ -88,11 +101,13 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     func handlerAdded(context: ChannelHandlerContext) {
         setDeadline(.roost(configuration.handshakeDeadline), context)
         countWork(Limits.requestWork, of: peer, context)
+        openingWork = isFromProxy ? 0 : Limits.requestWork
         awaitsFirstTurn = ticket != nil
     }
 
     func handlerRemoved(context: ChannelHandlerContext) {
         deadline?.cancel()
+        hasClientLeft = true
         if awaitsFirstTurn {
             context.channel.parent?.pipeline.fireUserInboundEventTriggered(
                 ConnectionFloodGuard.Abandoned(address: peer))
@@ -133,12 +148,44 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
             resume: { [self] in readAgain(context) })
     }
 
-    private func awaitTurn(for work: ExtraWork, _ promise: EventLoopPromise<Void>?) {
-        let resume: () -> Void = { promise?.succeed(()) }
-        guard !configuration.proxies.contains(work.client), let scheduler = loop?.scheduler else { return resume() }
-        let key = LimitKey.address(work.client.limitKey).tableKey
-        let turn = scheduler.charge(work.units, to: key, waitMax: Limits.addressShareWaitMax, resume: resume)
-        if turn == nil { resume() }
+    /// The address pays in advance, unless the token was valid lately. No account pays before its token is checked.
+    private func countRequest(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
+        let work: Int = head.work + exchange(&refusalWork, with: 0)
+        let opening: Int = exchange(&openingWork, with: 0)
+        bill = nil
+        // With several requests in flight, it is not known whose token was checked.
+        if requestsInFlight == 0, let credits = loop?.scheduler?.credits, let token = TokenCredits.token(of: head) {
+            let hasCredit: Bool = credits.take(token)
+            bill = Bill(token: token, work: opening + work, advance: hasCredit ? opening : opening + work)
+            if hasCredit { return }
+        }
+        countWork(work, of: client(of: head), context)
+    }
+
+    private func awaitTurn(for work: AccountWork, _ promise: EventLoopPromise<Void>?, _ context: ChannelHandlerContext)
+    {
+        let due: Bill? = bill.take()
+        let units: Int = work.extraUnits + (due?.work ?? 0)
+        guard units > 0, !configuration.proxies.contains(work.client), let scheduler = loop?.scheduler else {
+            promise?.succeed(())
+            return
+        }
+        let resume: () -> Void = { [self] in
+            defer { promise?.succeed(()) }
+            // Waiting does not slow down a client that leaves, so its address pays too.
+            guard let due, !hasClientLeft else { return }
+            scheduler.credits.grant(due.token)
+            if ticket != nil, requestsInFlight == 1, heldRequest == nil {
+                scheduler.cancel(ticket)
+                readAgain(context)
+            }
+            scheduler.refund(due.advance, to: LimitKey.address(work.client.limitKey).tableKey)
+        }
+        // Every client makes requests when it starts, whether or not its person writes.
+        let turn: WorkShares.Ticket? = scheduler.charge(
+            units, to: LimitKey.requests(work.account).tableKey, waitMax: Limits.addressShareWaitMax,
+            showsPerson: false, resume: resume)
+        if turn == nil { resume() } else { work.noteWait() }
     }
 
     func read(context: ChannelHandlerContext) {
@@ -169,7 +216,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
             guard head.keepASCII() else { return refuse(.pathNotASCII, context) }
             head.useOriginForm()
             part = .head(head)
-            countWork(head.work + exchange(&refusalWork, with: 0), of: client(of: head), context)
+            countRequest(head, context)
             if ticket != nil, isFromProxy { heldRequest = [] }
         }
         if heldRequest?.append(part) == nil { handle(part, context) }
@@ -247,6 +294,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
             closesAfterAnswer = true
             if requestsInFlight == 0 { context.close(promise: nil) }
         case ChannelEvent.inputClosed:
+            hasClientLeft = true
             switch state {
             case .refused, .ended: return
             case .awaitingFirstHead, .checkingHealth, .upgrading, .serving: break
@@ -331,7 +379,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
 
     /// A piece of a file is a part of the response's body. hummingbird's own parts have to be in memory.
     func triggerUserOutboundEvent(context: ChannelHandlerContext, event: Any, promise: EventLoopPromise<Void>?) {
-        if let work = event as? ExtraWork { return awaitTurn(for: work, promise) }
+        if let work = event as? AccountWork { return awaitTurn(for: work, promise, context) }
         guard let region = event as? FileRegion else {
             return context.triggerUserOutboundEvent(event, promise: promise)
         }

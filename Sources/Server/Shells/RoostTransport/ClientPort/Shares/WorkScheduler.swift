@@ -8,6 +8,8 @@ final class WorkScheduler {
         let timeout: Scheduled<Void>
     }
 
+    /// Shared by all loops of the port.
+    let credits: TokenCredits
     private let eventLoop: any EventLoop
     private let pauses: LoopPauses
     private let onEvent: @Sendable (ClientPortEvent) -> Void
@@ -22,9 +24,10 @@ final class WorkScheduler {
     var turn: Int { shares.turn }
 
     init(
-        guaranteed: Rate, on eventLoop: any EventLoop, pauses: LoopPauses,
+        guaranteed: Rate, credits: TokenCredits, on eventLoop: any EventLoop, pauses: LoopPauses,
         onEvent: @escaping @Sendable (ClientPortEvent) -> Void
     ) {
+        self.credits = credits
         self.eventLoop = eventLoop
         self.pauses = pauses
         self.onEvent = onEvent
@@ -33,8 +36,10 @@ final class WorkScheduler {
 
     /// Counts work that a client has caused, given by its ``LimitKey/tableKey``. If the connection must wait before it
     /// may cause more, returns a ticket and calls `resume` later.
-    func charge(_ work: Int, to client: UInt64, waitMax: TimeSpan, resume: @escaping () -> Void) -> WorkShares.Ticket? {
-        let ticket = shares.charge(client, UInt64(clamping: work), now: .now)
+    func charge(
+        _ work: Int, to client: UInt64, waitMax: TimeSpan, showsPerson: Bool = true, resume: @escaping () -> Void
+    ) -> WorkShares.Ticket? {
+        let ticket = shares.charge(client, UInt64(clamping: work), showsPerson: showsPerson, now: .now)
         if !isTicking, shares.needsTicks { scheduleTick(processorTime: ThreadClock.now) }
         guard let ticket else { return nil }
         let timeout = eventLoop.assumeIsolated().scheduleTask(in: .roost(waitMax)) { [self] in
@@ -44,6 +49,11 @@ final class WorkScheduler {
         waiters[ticket] = Waiter(resume: resume, timeout: timeout)
         onEvent(.delayed)
         return ticket
+    }
+
+    /// Uncounts work that another client has paid for.
+    func refund(_ work: Int, to client: UInt64) {
+        shares.refund(client, UInt64(clamping: work))
     }
 
     /// Ends a wait without resuming the connection.

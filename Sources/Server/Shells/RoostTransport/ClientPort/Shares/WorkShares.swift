@@ -76,10 +76,12 @@ public struct WorkShares: Sendable {
     public var turn: Int { needsTicks ? spare.turn : SpareCapacity.turnBounds.lowerBound }
 
     /// Counts work that a client has caused on one of its connections. Returns a ticket if the connection must wait.
-    public mutating func charge(_ client: UInt64, _ work: UInt64, now: Instant) -> Ticket? {
+    /// Only work that `showsPerson` makes the loop keep capacity free.
+    public mutating func charge(_ client: UInt64, _ work: UInt64, showsPerson: Bool = true, now: Instant) -> Ticket? {
         if busy[client] == nil {
             guard ordinary.charge(client, work, now: now) != nil else {
-                countOrdinary(work, of: client, now: now)
+                spare.countOrdinary(work, now: now)
+                if showsPerson, work >= Limits.sendWork { notePerson(client, now: now) }
                 return nil
             }
             people[client] = nil
@@ -97,6 +99,14 @@ public struct WorkShares: Sendable {
         busy.values[index].tickets.use(ticket)
         if !isWaiting { queueLast(client) }
         return ticket
+    }
+
+    /// Returns work to a client's guaranteed rate.
+    mutating func refund(_ client: UInt64, _ work: UInt64) {
+        let index: Dictionary<UInt64, BusyClient>.Index? = busy.index(forKey: client)
+        for _ in 0..<work {
+            if let index { busy.values[index].bucket.giveBack(guaranteed) } else { ordinary.giveBack(client) }
+        }
     }
 
     /// Adds the spare capacity since the last tick. Call ``nextTurn(now:)`` afterwards until it returns `nil`.
@@ -146,9 +156,7 @@ public struct WorkShares: Sendable {
         if busy.values[index].tickets.count == 0 { queueLast(ticket.client) }
     }
 
-    private mutating func countOrdinary(_ work: UInt64, of client: UInt64, now: Instant) {
-        spare.countOrdinary(work, now: now)
-        guard work >= Limits.sendWork else { return }
+    private mutating func notePerson(_ client: UInt64, now: Instant) {
         forgetInactive(now: now)
         if people.count < WorkShares.peopleMax || people[client] != nil { people[client] = now }
     }
