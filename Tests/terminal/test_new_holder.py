@@ -4,10 +4,11 @@ import contextlib
 
 import pytest
 
-from harness import nodes
+from harness import build, nodes
+from harness.operating import finish
 from harness.people import Chat
 from operators.test_identities import leave, ready
-from terminal.test_failures import Device, give_out_again
+from terminal.test_failures import LOGIN, Device, give_out_again
 
 WARNING = "the name sam has a new holder"
 KEPT = 75
@@ -93,3 +94,36 @@ def test_a_second_device_that_never_had_the_former_keys_waits_too(node, person, 
     with Chat(roost, others, "bob", node, registers=False) as tablet:
         tablet.enter("/to sam", "payslip")
         expect_hold(tablet, holder, "payslip")
+
+
+def test_no_old_message_is_continued_after_trust(node, person, stack, tmp_path):
+    former = Device("sam", node, tmp_path / "former", stack)
+    Device("bob", node, tmp_path, stack).roost("send", "sam", "hello")
+    former.texts(1)
+    give_out_again(node, "sam")
+    holder, chat = ready(person("sam", node)), person("bob", node, registers=False)
+    chat.enter("/to sam", "welcome")
+    chat.prints(WARNING)
+    chat.trust("sam")
+    holder.prints("welcome")
+    chat.enter("/edit welcome again", "/edit #1 payslip", "/react #1 👍", "/reply #1 salary", "the end")
+    chat.prints("not sent to sam: ")
+    holder.prints("welcome again")
+    holder.prints("the end")
+    assert chat.output.read_text().count(f"your change of a message: {WARNING}") == 2
+    assert "salary" not in holder.output.read_text()
+
+
+def test_a_history_that_comes_after_the_new_holders_keys_holds_messages(node, person, stack, tmp_path):
+    former, lost = (Device(name, node, tmp_path / "before", stack) for name in ("sam", "bob"))
+    former.roost("send", "bob", "send me the payslip")
+    lost.texts(1)
+    code = lost.roost("recovery", "new", *LOGIN[-2:]).stdout
+    give_out_again(node, "sam")
+    holder = ready(person("sam", node))
+    finish(
+        build.ROOST, "recovery", "use", "--user", "bob", "--node", node.url, *LOGIN[-2:], input=code,
+        env={**lost.environment, "XDG_STATE_HOME": str(tmp_path / "bob")})
+    chat = person("bob", node, registers=False)
+    chat.enter("/safety sam", "/to sam", "payslip")
+    expect_hold(chat, holder, "payslip")

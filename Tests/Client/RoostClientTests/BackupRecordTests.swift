@@ -46,7 +46,7 @@ struct BackupRecordTests {
         let (old, new) = (try TestHistory(), try TestHistory())
         try old.receive(.text("kept"))
         let full: [BackupFormat.Record] = try old.run { try BackupRecords($0).page(after: 0).compactMap(\.record) }
-        try old.receive(.erasure, minute: 1)
+        try old.receive(.erasure(), minute: 1)
         let gone: [BackupFormat.Record] = try old.run { try BackupRecords($0).gone() }
         try new.run { try BackupFormat.merge([gone, full]).forEach(BackupRecords($0).restore) }
         #expect(try new.texts().isEmpty)

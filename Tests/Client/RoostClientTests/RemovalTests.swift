@@ -52,7 +52,7 @@ struct RemovalTests {
         for arrival in [history.arrival(in: TestHistory.group), history.arrival(from: "mallory", in: "mallory")] {
             try history.run { try $0.receive(entry: .waiting, hash: hash, arrival) }
         }
-        try history.receive(.erasure, from: "mallory", in: "mallory", minute: 1)
+        try history.receive(.erasure(), from: "mallory", in: "mallory", minute: 1)
         #expect(history.forgotten.isEmpty)
     }
 
@@ -68,8 +68,21 @@ struct RemovalTests {
     @Test func `an erased message is not repaired`() throws {
         let hash = MessageID.random()
         try history.run { try $0.receive(entry: .waiting, hash: hash, history.arrival()) }
-        try history.receive(.erasure)
+        try history.receive(.erasure())
         #expect(history.forgotten == [hash])
+    }
+
+    @Test func `a delayed erasure spares what came after it was written`() throws {
+        let author = try TestHistory()
+        author.now -= 86_400_000
+        try author.receive(.text("old"))
+        try author.run { try $0.writeErasure(of: "bob") { _ in false } }
+        let json = Array(#"{"type":"erasure","upToMs":"1700000060000"}"#.utf8)
+        #expect(try author.handOver().map { try $0.json() } == [json])
+        try history.receive(.text("old"))
+        try history.receive(.text("later"), minute: 2)
+        try history.receive(Content(json), minute: 3)
+        #expect(try history.texts() == ["later", "bob erased the conversation"])
     }
 
     @Test func `an erasure spares groups, other people, and later or unsent messages`() throws {
@@ -78,8 +91,8 @@ struct RemovalTests {
         try history.receive(.text("carol"), from: "carol", in: "carol")
         try history.receive(.text("later"), minute: 2)
         try history.write("unsent")
-        try history.receive(.erasure, in: TestHistory.group, minute: 1)
-        try history.receive(.erasure, minute: 1)
+        try history.receive(.erasure(), in: TestHistory.group, minute: 1)
+        try history.receive(.erasure(), minute: 1)
         try history.receive(.text("old"), hash: hash)
         #expect(try history.texts() == ["group", "carol", "later", "unsent", "bob erased the conversation"])
     }

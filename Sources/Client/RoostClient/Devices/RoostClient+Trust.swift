@@ -75,6 +75,15 @@ extension RoostClient {
         }
     }
 
+    /// Trusts a group as ``group(_:)`` has returned it. Throws if it has another member or an open link by now.
+    public func trust(asShown group: Group) throws(Failure) {
+        let address: Address = try RoostClient.address(group.id)
+        if let list = machine?.encryption.keys.members(of: address), !group.covers(list) {
+            throw .invalid(reason: "the members have changed since you saw them: check again, then trust them")
+        }
+        try trust(group.id)
+    }
+
     /// How many messages were refused since the start, by the codes of the specification. Empty without faults.
     public var decryptionFailures: [String: Int] {
         (machine?.encryption.failures ?? [:]).reduce(into: [:]) { $0[$1.key.rawValue] = $1.value }

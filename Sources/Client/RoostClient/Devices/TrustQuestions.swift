@@ -50,3 +50,10 @@ struct TrustQuestions {
         return false
     }
 }
+
+extension RoostClient.Group {
+    /// Whether the list lets in nobody but those who are shown here.
+    func covers(_ list: MemberList) -> Bool {
+        Set(members.map(\.user)).isSuperset(of: list.members.map(\.text)) && (hasLink || !list.isLinkOpen)
+    }
+}

@@ -112,7 +112,7 @@ extension History {
         let content: Content =
             switch message.kind.flatMap(MessageHeader.Kind.init(rawValue:)) {
             case .lifetimeChange: .lifetime(lifetime)
-            case .erasure: .erasure
+            case .erasure: .erasure()
             default: .text(text)
             }
         if try self.lifetime(in: conversation) != lifetime {

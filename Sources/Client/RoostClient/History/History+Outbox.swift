@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
 import RoostCore
+import RoostDevice
 import RoostEncryption
 
 /// The way of an outbox entry: to the machine, encrypted, and then sent or refused.
@@ -12,12 +13,18 @@ extension History {
     }
 
     /// Passes the entries that can leave to `compose`, in the order of each conversation. It returns the id of a draft,
-    /// or `nil` to try again later.
-    package func handOver(to compose: (Content, Address) throws -> UInt64?) throws {
+    /// or `nil` to try again later. `releases` tells when a name was last given out again.
+    package func handOver(
+        releases: (Address) -> WallTime? = { _ in nil }, to compose: (Content, Address) throws -> UInt64?
+    ) throws {
         var held: Set<String> = []
         for row in try rows("SELECT id, conversation FROM outbox WHERE draft IS NULL ORDER BY id")
         where !held.contains(row[1]) {
             guard let entry = try outbox(where: "id = ?", [row[0] as Int64]).first else { continue }
+            if let release = Address(entry.conversation).flatMap(releases), try continues(entry, before: release) {
+                try fail(entry, reason: "the name \(entry.conversation) has a new holder")
+                continue
+            }
             guard !entry.waitsForTarget, let address = Address(entry.conversation),
                 try !WriterRule(self).bars(entry.content, by: user, in: entry.conversation),
                 let draft = try compose(entry.content, address)
@@ -29,10 +36,30 @@ extension History {
         }
     }
 
-    /// The time of a conversation's first entry. The history outlasts a logout, and the keys do not.
-    func start(of conversation: Address) throws -> WallTime? {
-        let sql: String = "SELECT time FROM message WHERE conversation = ? ORDER BY id LIMIT 1"
-        return try numbers(sql, [conversation.text]).first.map { WallTime(clamping: $0) }
+    /// Whether an entry continues a message from before a time. A message that is gone may be that old.
+    private func continues(_ entry: OutboxEntry, before time: WallTime) throws -> Bool {
+        guard time > 0, entry.content.continuesMessage, !entry.waitsForTarget else { return false }
+        let sql: String = "SELECT id FROM message WHERE id = ? AND time >= ?"
+        return try numbers(sql, [entry.target, Int64(remote: time)]).isEmpty
+    }
+
+    /// Tells the machine since when the person knows each name. A history outlasts the keys, or comes from a backup.
+    func handOver(to machine: inout DeviceMachine?, now: DeviceMachine.Time) throws {
+        try handOver(
+            releases: { machine?.encryption.releaseTime(of: $0) },
+            to: { content, address in
+                let since: WallTime? = try start(of: address, machine?.encryption)
+                return try machine?.compose(content, to: address, knownSince: since, now: now)
+            })
+    }
+
+    /// The earliest time in a conversation. That takes a scan, so it is `nil` where it cannot show a new holder.
+    private func start(of name: Address, _ session: EncryptedSession?) throws -> WallTime? {
+        guard let session, let user = name.user,
+            session.keys[user].chain.identity == nil || (session.releaseTime(of: name) ?? 0) > 0
+        else { return nil }
+        let sql: String = "SELECT min(time) FROM message WHERE conversation = ?"
+        return try numbers(sql, [name.text]).first.map { WallTime(clamping: $0) }
     }
 
     /// A draft has a hash and a place. Both can change until it is sent.

@@ -18,7 +18,7 @@ extension History {
         let rule: WriterRule = WriterRule(self)
         let isBarred: Bool = try rule.bars(content, by: arrival.author, in: arrival.conversation, at: arrival.time)
         let isMessage: Bool = content.marks != nil || content == .unknown
-        if let id = placeholder, content.body == nil || content == .erasure || isBarred && !isMessage {
+        if let id = placeholder, content.body == nil || content.body == .erased || isBarred && !isMessage {
             try remove([id], from: arrival.conversation)
             placeholder = nil
         }
@@ -26,9 +26,9 @@ extension History {
         case _ where isBarred: if !isMessage { return }
         case .edit(let target, _), .deletion(let target), .reaction(let target, _):
             return try receive(change: content, of: target, arrival)
-        case .erasure:
+        case .erasure(let limit):
             guard Address(arrival.conversation)?.isGroup == false else { return }
-            try erase(arrival.conversation, upTo: arrival.time)
+            try erase(arrival.conversation, upTo: min(arrival.time, Int64(remote: limit ?? UInt64.max)))
         case .lifetime(let seconds): try setLifetime(seconds, in: arrival.conversation, changedAt: arrival.time)
         case .text where hash.isOfUnencrypted: break
         case .secondTurn(let turn): return try EarlierMessages(self).receive(turn, arrival)

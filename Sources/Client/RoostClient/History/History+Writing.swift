@@ -64,7 +64,10 @@ extension History {
     /// Empties a conversation, and tells the devices of both people to do the same.
     package func writeErasure(of conversation: String, withdraw: Withdraw) throws {
         let ids = try numbers("SELECT id FROM message WHERE conversation = ?", [conversation])
-        try write(.erasure, to: conversation)
+        let times: [Int64] = try numbers("SELECT max(time) FROM message WHERE conversation = ?", [conversation])
+        // The minute allows for the error of `nodeTime`.
+        let limit: Int64 = max(try nodeTime, times.first ?? 0) + 60_000
+        try write(.erasure(upToMs: UInt64(clamping: limit)), to: conversation)
         try releaseFiles(of: ids)
         try removeLocally(ids, from: conversation, withdraw: withdraw)
         try erase(conversation, upTo: .max)

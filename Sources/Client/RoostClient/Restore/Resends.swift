@@ -69,7 +69,7 @@ struct Resends {
 
     /// Readers apply these by the time at which they come, so they would also undo what has happened since.
     private func isRepeatable(_ message: KeptMessage) throws -> Bool {
-        guard case .lifetime(let seconds) = message.content else { return message.content != .erasure }
+        guard case .lifetime(let seconds) = message.content else { return message.content.body != .erased }
         return try history.numbers("SELECT lifetime FROM conversation WHERE id = ?", [message.to.text]) == [
             Int64(seconds)
         ]

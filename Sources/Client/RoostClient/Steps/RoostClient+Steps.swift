@@ -99,7 +99,7 @@ extension RoostClient {
             history.effects.opened = []
             history.effects.removed = []
             history.effects.forgotten = []
-            try history.handOver { try machine?.compose($0, to: $1, knownSince: try history.start(of: $1), now: now) }
+            try history.handOver(to: &machine, now: now)
             guard let result = machine?.takeStep() else { break }
             for record in result.records {
                 if let value = record.value {

@@ -61,8 +61,9 @@ struct Draft: Equatable, Sendable {
     }
 
     /// The seed to use again. Readers would raise an alarm for a view that no longer `fits`.
+    /// A server can answer `STALE_KEYS` and still deliver, so what people see keeps its id then too.
     func keptSeed(if fits: (ChainView) -> Bool) -> PayloadSeed? {
-        seed.flatMap { turn != .first && fits($0.view) ? $0 : nil }
+        seed.flatMap { (turn != .first || !isControl) && fits($0.view) ? $0 : nil }
     }
 
     /// New members may ask for a message that is on its way for the first time.

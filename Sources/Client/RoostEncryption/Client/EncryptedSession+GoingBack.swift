@@ -34,10 +34,15 @@ extension EncryptedSession {
 
     /// Whether messages to a name wait because it was given out again.
     public func hasNewHolder(_ user: UserName) -> Bool { people[user]?.holder.isNew == true }
+    /// When a name was last given out again, as far as this device knows.
+    public func releaseTime(of name: Address) -> WallTime? { name.user.flatMap { people[$0]?.holder.releasedAt } }
 
     /// Notes that the person means whoever had a name at that time. It is saved with the next actions.
     public mutating func meet(_ other: UserName, at time: WallTime) {
-        if other != user, identity(of: other) == nil { changePerson(other) { $0.holder.meet(at: time) } }
+        let known: NameHolder = people[other]?.holder ?? NameHolder()
+        guard other != user, let met = known.meeting(at: time, hasKeys: identity(of: other) != nil) else { return }
+        changePerson(other) { $0.holder = met }
+        if met.isNew, !known.isNew { tell(.newIdentity(other, mustAgree: true)) }
     }
 
     // MARK: After a restore

@@ -83,12 +83,12 @@ extension EncryptedSession {
     /// Encrypts the drafts whose keys are there, in order for each recipient.
     mutating func pump(now: WallTime, random: inout some Randomness) {
         handleGroupItems(now: now)
+        for draft in drafts where draft.to.user.flatMap({ people[$0]?.holder })?.bars(draft) == true { refuse(draft) }
         guard link.isOnline, isListed else { return }
         var held: Set<Address> = []
         for draft in drafts where draft.posted == nil && !draft.isReport && !held.contains(draft.to) {
             guard let other = draft.to.user, people[other]?.holder.holds(draft) != true else { continue }
             switch readiness(of: draft, to: other, now: now) {
-            case _ where people[other]?.holder.bars(draft) == true: refuse(draft)
             case .ready where link.paused.contains(draft.to): held.insert(draft.to)
             case .ready: if !post(draft, to: other, now: now, random: &random) { held.insert(draft.to) }
             // The person's agreement to another identity would not let a copy go.

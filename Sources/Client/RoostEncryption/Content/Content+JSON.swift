@@ -39,7 +39,7 @@ private struct ContentFields: Codable {
         case type, text, about, forwarded, lifetimeS, id, ids, key, size, name, mediaType, preview, durationMs, waveform
         case keys, lists, people, content, gone, to, chats, chat, changedAtMs, note
         case group, user, device, chain, n, `public`, version, hash, beforeMs
-        case restoredAtMs, messages, sentAtMs, delivered, blocks, startMs, endMs
+        case restoredAtMs, messages, sentAtMs, delivered, blocks, startMs, endMs, upToMs
     }
 
     private enum Kind: String, Encodable {
@@ -93,7 +93,7 @@ private struct ContentFields: Codable {
             case .reaction: .reaction(try fields.message(.about), try fields.text(.text, max: 64))
             case .lifetime: .lifetime(try fields.lifetime())
             case .lifetimes: .lifetimes(try fields.list([LifetimeFields].self, .chats).map(\.lifetime))
-            case .erasure: .erasure
+            case .erasure: .erasure(upToMs: fields.contains(.upToMs) ? try fields.long(.upToMs) : nil)
             case .answer: .answer
             case .latestRequest: .latestRequest(beforeMs: try fields.long(.beforeMs))
             case .latestAnswer: .latestAnswer(try fields.message(.id))
@@ -151,7 +151,9 @@ private struct ContentFields: Codable {
         case .lifetimes(let lifetimes):
             try write(.lifetimes)
             try fields.encode(lifetimes.map(LifetimeFields.init), forKey: .chats)
-        case .erasure: try write(.erasure)
+        case .erasure(let time):
+            try write(.erasure)
+            try fields.encodeIfPresent(time.map { String($0) }, forKey: .upToMs)
         case .answer: try write(.answer)
         case .latestRequest(let time):
             try write(.latestRequest)

@@ -20,8 +20,8 @@ public enum Content: Equatable, Sendable {
     case lifetime(UInt32)
     /// The lifetimes that are in force, for a new member or a new device.
     case lifetimes([ChatLifetime])
-    /// Erases the conversation. Not in groups.
-    case erasure
+    /// Erases the conversation, at most up to a time of the nodes. Not in groups.
+    case erasure(upToMs: UInt64? = nil)
     /// Says nothing: it renews keys, or tells the other side of new devices.
     case answer
     /// Sender keys and member lists.
@@ -89,6 +89,15 @@ public enum Content: Equatable, Sendable {
         case .answer, .groupKeys, .verified, .lifetimes, .fileRequest, .fileAnswer, .resend, .resent: true
         case .latestRequest, .latestAnswer, .lostIdentities, .secondTurn, .blocks: true
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .unknown: false
+        }
+    }
+
+    /// Whether it is an edit, a reaction or a reply. These are meant for the readers of an earlier message.
+    public var continuesMessage: Bool {
+        switch self {
+        case .edit, .reaction: true
+        case .text(_, let marks), .file(_, let marks): marks.about != nil
+        default: false
         }
     }
 

@@ -39,6 +39,15 @@ import Testing
         #expect(bob.shown == [.text("a"), .text("b"), .text("c")])
     }
 
+    @Test mutating func `a stale message keeps its id, so readers drop a second delivery`() throws {
+        let old = try send(["a"])
+        alice.refuse(old[0], .staleKeys)
+        try alice.learn(bob)
+        var ids: [MessageID] = []
+        for case .encrypted(_, let id, _, _) in alice.history { ids.append(id) }
+        #expect(ids.count >= 2 && Set(ids).count == 1)
+    }
+
     @Test mutating func `a message that is taken back within its step is not written`() throws {
         let first = try send(["a"])[0]
         _ = try alice.machine.compose(.text("b"), to: Address(bob.user), now: alice.now)

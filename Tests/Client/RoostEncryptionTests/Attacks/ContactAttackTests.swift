@@ -20,13 +20,13 @@ import Testing
     func `a repair cannot move an erasure to another conversation`(shownAs name: String) throws {
         let tablet = try server.link(by: alice)
         tablet.tamper = { _ in nil }
-        try server.send(.erasure, from: alice, to: Address(mallory.user))
+        try server.send(.erasure(), from: alice, to: Address(mallory.user))
         tablet.tamper = { $0 }
         let body = try PersonBody(try #require(alice.posts.last { !$0.isControl }).body)
         let cut = try PersonBody(slots: body.slots.filter { $0.device != tablet.id }, payload: body.payload)
         try server.deliver(cut.bytes, from: alice, to: Address(.test(name)), on: tablet)
         try server.wait(seconds: 12)
-        #expect(tablet.shown.contains(.erasure) == (name == "mallory"))
+        #expect(tablet.shown.contains(.erasure()) == (name == "mallory"))
     }
 
     @Test func `false views cannot keep a device fetching, which would stop its messages`() throws {

@@ -96,7 +96,7 @@ import Testing
         let marks = Content.Marks(about: id, isForwarded: true, lifetimeSeconds: 60)
         let contents: [Content] = [
             .text("\"\\\u{1F600}\n"), .text("", marks), .file(file, marks), .edit(id, "x"), .deletion(id),
-            .reaction(id, "👍"), .lifetime(0), .erasure, .answer, .groupKeys(keys), .fileRequest(file.id),
+            .reaction(id, "👍"), .lifetime(0), .erasure(), .answer, .groupKeys(keys), .fileRequest(file.id),
             .fileAnswer(file.id, isThere: true), .fileAnswer(file.id, isThere: false), .resend([id]),
             .resent(id, [1, 2, 3], to: Address(group: 7)), .resent(id, nil),
         ]

@@ -101,6 +101,20 @@ import Testing
         #expect(session.hasNewHolder(bob.user) && session.bytes(of: .person(bob.user)) == sample)
     }
 
+    @Test func `an assumed holder is read, and is new to an older conversation until the person agrees`() throws {
+        let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
+        let sample = Array(try Data(contentsOf: tests.appending(path: "released/records/assumed-holder")))
+        alice.records[.person(bob.user)] = sample
+        var session = try EncryptedSession(alice.records)
+        session.meet(bob.user, at: 1_700_000_060_000)
+        #expect(!session.hasNewHolder(bob.user) && session.bytes(of: .person(bob.user)) == sample)
+        session.meet(bob.user, at: 1_700_000_000_000)
+        #expect(session.hasNewHolder(bob.user))
+        _ = session.verify(bob.user)
+        session.meet(bob.user, at: 1_700_000_000_000)
+        #expect(!session.hasNewHolder(bob.user))
+    }
+
     @Test func `a lost end is awaited until a device writes without it`() throws {
         try show("1+2")
         let padded = KeysAnswer(
