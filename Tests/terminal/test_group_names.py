@@ -37,3 +37,18 @@ def test_the_advice_for_an_unconfirmed_list_names_the_group(start_cluster, perso
     point.strike()
     bob.prints("check them with")
     assert "check them with /to hens and /members" in bob.output.read_text()
+
+
+def test_trust_goes_to_the_members_that_were_shown(start_cluster, person):
+    [node] = start_cluster(1, slots=8).nodes
+    alice, bob, _ = hens(person, node)
+    alice.enter("/remove carol")
+    bob.prints("removed carol")
+    bob.enter("/to hens", "/members", "looked")
+    alice.prints("looked")
+    alice.enter("/add carol", "she is back")
+    bob.prints("she is back")
+    bob.enter("/trust")
+    bob.prints("the members have changed since you saw them")
+    bob.enter("/members", "/trust")
+    bob.prints("no longer wait")

@@ -11,24 +11,19 @@ extension ChatSession {
         if text.hasPrefix("~") { return try await client.conversation(text.lowercased()).id }
         let name: String = Typed.nameOrText(text)
         if text.hasPrefix("@") { return try await client.conversation(name).id }
-        let all = try await client.conversations()
+        let all: [RoostClient.Conversation] = try await BareName(name: name, client: client).conversations()
         var matches = Set(all.filter { $0.title == text }.map(\.id) + invitations)
         if matches.isEmpty { matches = Set(all.filter { $0.title.lowercased() == text.lowercased() }.map(\.id)) }
         guard let match = matches.first else { return try await client.conversation(user(typed: text)).id }
-        var person: String = name
         if all.contains(where: { $0.id == name }) { matches.insert(name) }
         do {
             if !matches.contains(name), let found = try await client.findUser(lookup(text)) {
-                person = found.user
-                matches.insert(person)
+                matches.insert(found.user)
             }
         } catch {
             // No user can have this name, or the device is offline and has only its history.
         }
-        guard matches.count == 1 else {
-            let choices = matches.sorted().map { $0 == person ? "@\($0) for the person" : "\($0) for a group" }
-            throw ChatFailure("\(text) is ambiguous: write \(choices.joined(separator: ", or "))")
-        }
+        guard matches.count == 1 else { throw ChatFailure(BareName.ambiguity(of: text, between: Array(matches))) }
         return match
     }
 

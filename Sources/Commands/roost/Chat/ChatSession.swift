@@ -18,6 +18,8 @@ final class ChatSession {
     var historyStart: RoostClient.Message.ID?
     /// The safety number that the user has seen last.
     var comparedNumber: String?
+    /// What `/members` has shown last of each group.
+    var shownGroups: [String: RoostClient.Group] = [:]
     /// The messages that were shown from the history. Their events may still come.
     var loaded: Set<RoostClient.Message.ID> = []
     /// The same for notices.

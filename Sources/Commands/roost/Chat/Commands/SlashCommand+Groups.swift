@@ -17,12 +17,18 @@ extension SlashCommand {
                 for group in groups { chat.note("\(group.name): \(group.memberCount) members, \(group.id)") }
             },
             SlashCommand("/members", "list the members of this group") { chat, _ in
-                chat.note(try await chat.client.group(chat.currentGroup()).words)
+                let group: RoostClient.Group = try await chat.client.group(chat.currentGroup())
+                chat.shownGroups[group.id] = group
+                chat.note(group.words)
             },
             SlashCommand("/add PEOPLE", "add people to this group") { chat, arguments in
                 guard !arguments.isEmpty else { throw arguments.misuse }
                 let group = try chat.currentGroup()
-                chat.note(try await chat.naming(arguments.names) { try await chat.client.add($0, to: group) }.words)
+                let after: RoostClient.Group = try await chat.naming(arguments.names) {
+                    try await chat.client.add($0, to: group)
+                }
+                if chat.shownGroups[group] != nil { chat.shownGroups[group] = after }
+                chat.note(after.words)
             },
             SlashCommand("/remove NAME", "remove a member") { chat, arguments in
                 try await chat.client.remove(arguments.name(), from: chat.currentGroup())

@@ -62,7 +62,12 @@ extension SlashCommand {
                     if let name = arguments.rest { try await chat.conversation(named: name) } else {
                         try chat.currentConversation()
                     }
-                try await chat.client.trust(other)
+                if let group = chat.shownGroups[other] {
+                    try await chat.client.trust(asShown: group)
+                    chat.shownGroups[other] = nil
+                } else {
+                    try await chat.client.trust(other)
+                }
                 try await chat.refreshStatus()
                 chat.note("messages to \(try await chat.client.conversation(other).title) no longer wait for you")
             },
@@ -74,6 +79,7 @@ extension SlashCommand {
                 chat.note(waits ? "nothing changed: a new identity of \(user) waits" : "\(user) is no longer verified")
             },
             SlashCommand("/logout", "delete the keys and the history of this device") { chat, _ in
+                chat.owesLogout = true
                 let isLast = try await chat.client.devices().allSatisfy { $0.isCurrent == $0.isLinked }
                 if isLast {
                     let need: String = await chat.client.hasRecoveryCode ? "your recovery code" : "a new identity"
@@ -93,6 +99,7 @@ extension SlashCommand {
                     chat.isQuitting = true
                     do {
                         try await chat.client.logOut(evenIfLastDevice: isLast)
+                        chat.owesLogout = false
                     } catch {
                         chat.isQuitting = false
                         chat.note("The logout has failed.")

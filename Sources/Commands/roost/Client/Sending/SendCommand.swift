@@ -30,7 +30,7 @@ struct SendCommand: AsyncParsableCommand {
                   If it fails then, that command says so once
             """)
 
-    @Argument(help: "A user, or the id of a group as /groups shows it in the chat.")
+    @Argument(help: "A user as NAME or @NAME, or the id of a group as /groups shows it in the chat.")
     var recipient: String
 
     @Argument(help: "The message, or - to read it from standard input. (default: -, unless there is a --file)")
@@ -85,7 +85,7 @@ struct SendCommand: AsyncParsableCommand {
         _ batch: RoostClient.Batch, files: [[UInt8]], in directory: DeviceDirectory
     ) throws -> (entry: SpoolEntry, lock: FileLock) {
         do {
-            return try Spool(in: directory.url).add(batch, files: files)
+            return try Spool(in: directory.url).add(batch, files: files, isForPerson: recipient.hasPrefix("@"))
         } catch let error where error is TransferFailure || error is ChatFailure {
             throw ChatFailure("\(error): nothing was sent")
         } catch {

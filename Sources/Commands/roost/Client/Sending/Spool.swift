@@ -19,7 +19,9 @@ struct Spool: Sendable {
     func names() throws -> [String] { try allNames().filter { !$0.hasPrefix(".") }.sorted() }
 
     /// Writes an entry and syncs it. Its sender counts as waiting as long as the lock lives.
-    func add(_ batch: RoostClient.Batch, files: [[UInt8]]) throws -> (entry: SpoolEntry, lock: FileLock) {
+    func add(
+        _ batch: RoostClient.Batch, files: [[UInt8]], isForPerson: Bool
+    ) throws -> (entry: SpoolEntry, lock: FileLock) {
         let new = self[".new-\(UUID().uuidString)"]
         let directory = url.deletingLastPathComponent()
         for folder in [directory, url, new.url] {
@@ -29,7 +31,7 @@ struct Spool: Sendable {
         do {
             // A process that can write here can write in the user's name.
             guard chmod(directory.path, 0o700) == 0 else { throw ChatFailure(system: "use", directory) }
-            let lock = try new.write(batch, files: files)
+            let lock = try new.write(batch, files: files, isForPerson: isForPerson)
             let waiting = try names()
             guard waiting.count < Spool.entriesMax else {
                 throw ChatFailure("\(waiting.count) messages wait on this device already")

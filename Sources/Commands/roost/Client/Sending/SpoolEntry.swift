@@ -2,7 +2,7 @@ import Foundation
 import RoostClient
 import RoostConnection
 
-/// The folder of one `roost send`: `batch`, the copies `0`, `1` …, and the answers `delay` and `end`.
+/// The folder of one `roost send`: `batch`, perhaps `person`, the copies `0`, `1` …, and the answers `delay` and `end`.
 struct SpoolEntry: Sendable {
     enum Sender {
         case waiting
@@ -22,6 +22,9 @@ struct SpoolEntry: Sendable {
     var name: String { url.lastPathComponent }
     var exists: Bool { FileManager.default.fileExists(atPath: url.path) }
     private var batchFile: URL { url.appending(path: "batch") }
+    private var personFile: URL { url.appending(path: "person") }
+    /// Whether the recipient was written with `@`.
+    var isForPerson: Bool { FileManager.default.fileExists(atPath: personFile.path) }
 
     var sender: Sender {
         if FileLock.isTaken(batchFile) { return .waiting }
@@ -31,12 +34,13 @@ struct SpoolEntry: Sendable {
 
     func copies(of batch: RoostClient.Batch) -> [URL] { batch.files.indices.map { url.appending(path: "\($0)") } }
 
-    func write(_ batch: RoostClient.Batch, files: [[UInt8]]) throws -> FileLock {
+    func write(_ batch: RoostClient.Batch, files: [[UInt8]], isForPerson: Bool) throws -> FileLock {
         let lock = try FileLock(batchFile)
         try lock.take()
         for (file, copy) in zip(files, copies(of: batch)) {
             try FileCopy.make(of: file, at: copy.path, removingMetadata: batch.removesMetadata)
         }
+        if isForPerson { try writeAndSync(Data(), to: personFile) }
         try writeAndSync(JSONEncoder().encode(batch), to: batchFile)
         try FileCopy.sync(folder: url.path)
         return lock

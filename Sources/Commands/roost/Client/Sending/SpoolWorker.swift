@@ -7,6 +7,8 @@ actor SpoolWorker {
     private enum Check {
         case running, passed
         case refused(String)
+        /// A group has the name too.
+        case ambiguous(String)
     }
 
     private let client: RoostClient
@@ -132,6 +134,10 @@ actor SpoolWorker {
             try entry.setEnd(.init(failure: reason))
             return true
         }
+        if case .ambiguous(let reason) = check, !entry.isForPerson {
+            try entry.setEnd(.init(failure: reason))
+            return true
+        }
         if check == nil, try await needsCheck(batch.recipient) {
             if await client.connection.isConnected { startCheck(of: batch.recipient) }
             return false
@@ -155,20 +161,28 @@ actor SpoolWorker {
     /// A message to a mistyped name would wait until somebody registers it. Lookups are limited, so the worker asks
     /// only until a message has gone through.
     private func needsCheck(_ recipient: String) async throws -> Bool {
-        try await client.messages(in: recipient).allSatisfy { $0.status == .waiting || $0.status == .failed }
+        guard recipient.hasPrefix("~") else {
+            return try await !BareName(name: recipient, client: client).wasWrittenTo()
+        }
+        return try await client.messages(in: recipient).allSatisfy { $0.status == .waiting || $0.status == .failed }
+    }
+
+    private func verdict(on recipient: String) async throws -> Check {
+        if recipient.hasPrefix("~") {
+            _ = try await client.group(recipient)
+            return .passed
+        }
+        guard try await client.findUser(.name(recipient)) != nil else {
+            return .refused("there is no user \(recipient)")
+        }
+        return try await BareName(name: recipient, client: client).ambiguity().map(Check.ambiguous) ?? .passed
     }
 
     private func startCheck(of recipient: String) {
         checks[recipient] = .running
         Task {
             do {
-                var exists = true
-                if recipient.hasPrefix("~") {
-                    _ = try await client.group(recipient)
-                } else {
-                    exists = try await client.findUser(.name(recipient)) != nil
-                }
-                checks[recipient] = exists ? .passed : .refused("there is no user \(recipient)")
+                checks[recipient] = try await verdict(on: recipient)
             } catch RoostClient.Failure.refused(let code, let text) where code == "UNKNOWN_GROUP" {
                 checks[recipient] = .refused("\(text) (\(code))")
             } catch {
