@@ -340,7 +340,9 @@ let package = Package(
         tests("Protocol/RoostTypingTests", ["RoostCore", "RoostTyping", "RoostConnection"]),
         tests("Protocol/RoostFilesTests", ["RoostCore", "RoostFiles"]),
         tests("Protocol/RoostFrameCodecTests", ["RoostCore", "RoostFrames", "RoostFrameCodec", "RoostTestSize"]),
-        tests("Client/RoostClientTests", ["RoostCore", "RoostEncryption", "RoostConnection", "RoostClient"]),
+        tests(
+            "Client/RoostClientTests",
+            ["RoostCore", "RoostEncryption", "RoostConnection", "RoostClient", "RoostFuzzing", "RoostTestSize"]),
         tests(
             "Client/RoostConnectionTests",
             [
@@ -421,7 +423,7 @@ let package = Package(
             [
                 "RoostCore", "RoostFrameCodec", "RoostPeerCodec", "RoostFuzzing", "RoostTestSize", "RoostOperator",
                 "RoostAPI", "RoostAdmin", "RoostTyping", "RoostEncryption", "RoostClient", "RoostMedia",
-                "RoostRegisters",
+                "RoostRegisters", "RoostOIDC",
             ], exclude: ["Corpus"]),
         tests("Testing/RoostRestoreSimulatorTests", ["RoostCore", "RoostSimulator", "RoostRestoreSimulator"]),
         tests("Testing/RoostNemesisTests", ["RoostCore", "RoostNemesis"]),

@@ -3,7 +3,7 @@ import JWTKit
 
 /// The claims of an ID token, and their checks (OpenID Connect Core 1.0, section 3.1.3.7). A logout token and the
 /// answer of UserInfo have the same form.
-struct IDToken: JWTPayload {
+package struct IDToken: JWTPayload {
     /// How far the clocks of node and provider may differ, in seconds.
     private static let leeway: TimeInterval = 60
     /// How long an authentication counts as fresh, in seconds.
@@ -43,7 +43,7 @@ struct IDToken: JWTPayload {
 
     private let claims: [String: Claim]
 
-    init(from decoder: any Decoder) throws {
+    package init(from decoder: any Decoder) throws {
         claims = try decoder.singleValueContainer().decode([String: Claim].self)
     }
 
@@ -66,7 +66,7 @@ struct IDToken: JWTPayload {
     }
 
     /// JWTKit calls this once the signature is right.
-    func verify(using algorithm: some JWTAlgorithm) throws {
+    package func verify(using algorithm: some JWTAlgorithm) throws {
         let now = Date()
         do {
             try ExpirationClaim(value: date("exp") ?? .distantPast).verifyNotExpired(currentDate: now - Self.leeway)
@@ -84,7 +84,7 @@ struct IDToken: JWTPayload {
     }
 
     /// What a logout token for this client ends (OpenID Connect Back-Channel Logout 1.0, section 2.6).
-    func logout(issuer: String, client: String, now: Date) throws(OIDCFailure) -> OIDCClient.Logout {
+    package func logout(issuer: String, client: String, now: Date) throws(OIDCFailure) -> OIDCClient.Logout {
         try check(issuer: issuer, client: client)
         guard case .logoutEvent? = claims["events"], claims["nonce"] == nil else {
             throw .badToken("it has no logout event, or has a nonce")
@@ -97,7 +97,8 @@ struct IDToken: JWTPayload {
     }
 
     /// Returns the subject, if the token was made for this client and this attempt.
-    func subject(issuer: String, client: String, attempt: LoginAttempt, now: Date) throws(OIDCFailure) -> String {
+    package func subject(issuer: String, client: String, attempt: LoginAttempt, now: Date) throws(OIDCFailure) -> String
+    {
         try check(issuer: issuer, client: client)
         guard text("nonce") == attempt.nonce else { throw .badToken("it has the nonce of another login") }
         guard let subject = text("sub"), (1...255).contains(subject.utf8.count) else {

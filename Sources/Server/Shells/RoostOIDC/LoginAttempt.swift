@@ -14,7 +14,7 @@ public struct LoginAttempt: Sendable {
     }
 
     var state: String { derive("state") }
-    var nonce: String { derive("nonce") }
+    package var nonce: String { derive("nonce") }
     /// 43 characters, as RFC 7636 section 4.1 recommends.
     var verifier: String { derive("verifier") }
     var challenge: String { Base64URL.encode(SHA256.hash(Array(verifier.utf8))) }

@@ -1,10 +1,10 @@
 import Foundation
 
 /// What a provider says about itself (OpenID Connect Discovery 1.0, section 3).
-struct ProviderMetadata: Decodable, Sendable {
+package struct ProviderMetadata: Decodable, Sendable {
     let issuer: String
     let authorizationEndpoint: String
-    let tokenEndpoint: String
+    package let tokenEndpoint: String
     let jwksUri: String
     let userinfoEndpoint: String?
     let scopesSupported: [String]?
@@ -30,7 +30,7 @@ struct ProviderMetadata: Decodable, Sendable {
     }
 
     /// Operators often add or omit the issuer's last slash. Tokens must have the provider's own spelling.
-    func check(issuer expected: String) throws(OIDCFailure) {
+    package func check(issuer expected: String) throws(OIDCFailure) {
         guard Self.withoutLastSlash(issuer) == Self.withoutLastSlash(expected) else {
             throw .unusable("the provider calls itself \(issuer.prefix(200).debugDescription): check oidc-issuer")
         }

@@ -1,7 +1,7 @@
 import JWTKit
 
 /// The public keys of a provider (RFC 7517). The set may also hold keys of other kinds or for other uses.
-struct SigningKeys: Decodable {
+package struct SigningKeys: Decodable {
     private static let triedMax = 32
 
     private struct Entry: Decodable {
@@ -23,7 +23,7 @@ struct SigningKeys: Decodable {
     private let keys: [Entry]
 
     /// Checks the signature and the lifetime. Only public keys are known, so `none` and HMAC cannot pass.
-    func verify(_ token: String) async throws(OIDCFailure) -> IDToken {
+    package func verify(_ token: String) async throws(OIDCFailure) -> IDToken {
         for var key in keys.compactMap(\.key).prefix(Self.triedMax) {
             // The standard lets a key have no id, but JWTKit does not. A collection's only key is its default.
             key.keyIdentifier = "only"
