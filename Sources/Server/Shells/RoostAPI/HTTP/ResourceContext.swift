@@ -34,6 +34,12 @@ public struct ResourceContext: RequestContext {
         return name
     }
 
+    /// The device in the path.
+    package func device() throws(Denial) -> DeviceID {
+        guard let device = DeviceID(pathPart("device")) else { throw .badRequest("device must be a decimal number") }
+        return device
+    }
+
     /// Called by hummingbird for each request.
     public init(source: ApplicationRequestContextSource) {
         coreContext = CoreRequestContextStorage(source: source)

@@ -110,7 +110,7 @@ struct PushResources: ClientFeature {
         of request: Request, _ context: ResourceContext
     ) async throws(Denial) -> (AccountAccess.Caller, DeviceID, tokenMark: UInt64) {
         let caller = try await access.caller(of: request)
-        let device = try DeviceResources.device(of: context)
+        let device = try context.device()
         guard let tokenMark = caller.account.tokenMark(of: device) else { throw .unknownDevice }
         return (caller, device, tokenMark)
     }

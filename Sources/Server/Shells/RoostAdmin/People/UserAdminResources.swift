@@ -81,10 +81,7 @@ struct UserAdminResources: AdminFeature {
 
     private func logOut(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let name: UserName = try context.userName()
-        guard let device = context.parameters.get("device").flatMap({ DeviceID($0) }) else {
-            throw Denial.badRequest("device must be a decimal number")
-        }
-        try await AccountAccess(registers: registers).change(name, .logOut(device))
+        try await AccountAccess(registers: registers).change(name, .logOut(try context.device()))
         return try .uncached(try await user(name), request, context)
     }
 
