@@ -364,6 +364,24 @@ def test_the_logout_of_a_person_ends_all_logins_and_the_password_once(site, prov
     assert site.log_out(logout) == 200 and site.work(terminal) == [True]
 
 
+def test_a_new_password_escapes_the_provider_only_where_passwords_admit(site):
+    def leave(name):
+        for _ in range(2):
+            assert site.call("me/password", {"password": PASSWORD, "newPassword": PASSWORD}, others[name], "PUT") == {}
+        if name == "robbed":
+            others[name] = site.use_link("take-back", name, "--yes")
+        assert site.log_out(sub=name) == 200
+        return site.work(others[name])
+
+    others = {}
+    for name in "free", "bound", "robbed":
+        assert site.connect(name, nodes.register(site.nodes[0], name)) == {}
+        others[name] = site.log_in(name, PASSWORD)["token"]
+    assert leave("free") == [True]
+    with site.running_with("--oidc-only"):
+        assert leave("bound") + leave("robbed") == [False, True]
+
+
 def test_wrong_logout_tokens_end_nothing(site, provider, ada):
     now = int(time.time())
     for change in [

@@ -62,6 +62,7 @@ struct RegionCommand: AsyncParsableCommand {
         func run() async throws {
             let plan: RegionsAnswer = try await post("plan")
             if !json { print("The regions after this change:\n\(plan.table)\n\n\(plan.conflictReport)") }
+            if !json, let report = plan.signOnReport { print(report) }
             RegionRemarks.print(plan.signUp)
             if json, dryRun || plan.isBlocked { try printJSON(plan) }
             guard !plan.isBlocked else { throw Refused("Nothing was changed: some names or addresses exist twice.") }

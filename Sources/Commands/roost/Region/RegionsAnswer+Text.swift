@@ -39,6 +39,19 @@ extension RegionsAnswer {
         return "The service has lost accounts: \(names). Their names stay closed: see roost losses."
     }
 
+    /// The people who have two accounts.
+    var signOnReport: String? {
+        guard let doubleSignOns else { return nil }
+        let rows: [[String]] = doubleSignOns.map { [$0.value, $0.existing.text, $0.new.text] }
+        return """
+
+            These people at the provider are or were connected to two accounts:
+            \(TextTable(["SUBJECT", "ACCOUNT", "OTHER ACCOUNT"], rows).lines.joined(separator: "\n"))
+            Check whose each is with roost user show NAME. To keep out a person who owns both, disable both.
+
+            """
+    }
+
     /// What exists twice, and what the operator can do.
     var conflictReport: String {
         guard let conflicts, !conflicts.isEmpty else { return "No name, e-mail address or mobile number exists twice." }

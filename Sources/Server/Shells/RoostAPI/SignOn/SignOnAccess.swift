@@ -45,14 +45,27 @@ struct SignOnAccess: Sendable {
         try await ledgers.account(of: tie, at: SignOnIdentity.address(of: person))
     }
 
-    /// Throws if the person has an account with another name, or is about to get one. First logins in two regions
-    /// can leave a record in each.
-    func requireNoAccount(of person: String, except name: UserName) async throws(Denial) {
+    /// The person's account with this name. Without one, it throws if the person has another, or is about to get one.
+    /// First logins in two regions can leave a record in each.
+    @discardableResult
+    func ownAccount(of visit: SignOnVisit, named name: UserName) async throws(Denial) -> Account? {
+        if visit.tie?.user == name.text, let own = try await account(of: visit.tie, person: visit.key) { return own }
         for region in registers.everywhere {
-            guard let tie = try await region.record(SignOnIdentity.self, key: person)?.tie, tie.user != name.text
+            guard let tie = try await region.record(SignOnIdentity.self, key: visit.key)?.tie, tie.user != name.text
             else { continue }
-            if try await account(of: tie, person: person) != nil { throw .alreadyConnected(to: tie.user) }
+            if try await account(of: tie, person: visit.key) != nil { throw .alreadyConnected(to: tie.user) }
             if tie.heldUntil > WallClock.seconds { throw .changedMeanwhile }
+        }
+        return nil
+    }
+
+    /// Call it before a device changes the password. Where passwords admit nobody, a new one must not end the say of
+    /// the provider.
+    func keepSay(over account: Account, under password: PasswordRecord) async throws {
+        guard settings.isOnlyLogin, try await ledgers.ledger(of: account.name) != nil else { return }
+        try await ledgers.update(of: account) { ledger, present in
+            guard present.password == account.password else { throw Denial.changedMeanwhile }
+            ledger.keepSay(over: present, under: Data(password.salt))
         }
     }
 

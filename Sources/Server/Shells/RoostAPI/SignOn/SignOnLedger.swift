@@ -18,6 +18,7 @@ public struct SignOnHolder: Codable, Equatable, Sendable {
 /// the user, so fields are only added, as optionals. Times are seconds since 1970.
 package struct SignOnLedger: Codable, Equatable, Sendable {
     private static let peopleMax: Int = 8
+    private static let changesMax: Int = 64
 
     struct Person: Codable, Equatable, Sendable {
         let key: String
@@ -28,9 +29,13 @@ package struct SignOnLedger: Codable, Equatable, Sendable {
         var issuer: String?
         var subject: String?
         var email: String?
+        /// Those of later passwords that end the tie, but not the person's say.
+        var laterSalts: [Data]?
 
-        /// Somebody who has only connected may be a thief, and has no say after a new password.
-        func governs(_ account: Account) -> Bool { isFounder || salt == Data(account.password.salt) }
+        /// Somebody who has only connected may be a thief, and has no say after any other new password.
+        func governs(_ account: Account) -> Bool {
+            isFounder || ([salt] + (laterSalts ?? [])).contains(Data(account.password.salt))
+        }
     }
 
     struct Login: Codable, Equatable, Sendable {
@@ -64,7 +69,16 @@ package struct SignOnLedger: Codable, Equatable, Sendable {
 
     func governs(_ account: Account) -> Bool { people.contains { $0.governs(account) } }
 
-    /// A person who connects takes the place of those without a say. The first person is never crowded out.
+    /// Several changes of the password can be under way, and each can fail. So the present salt stays in the list.
+    mutating func keepSay(over account: Account, under salt: Data) {
+        let present: Data = Data(account.password.salt)
+        for index in people.indices where people[index].governs(account) && !people[index].isFounder {
+            let others: [Data] = (people[index].laterSalts ?? []).filter { $0 != present }
+            people[index].laterSalts = Array(others.suffix(Self.changesMax)) + [present, salt]
+        }
+    }
+
+    /// A person who connects takes the place of the disconnected. The first person is never crowded out.
     mutating func add(_ visit: SignOnVisit, to account: Account, salt: Data) {
         let isConnected: Bool = salt == Data(account.password.salt)
         if !people.contains(where: { $0.key == visit.key }) {
@@ -72,13 +86,14 @@ package struct SignOnLedger: Codable, Equatable, Sendable {
             people.append(Person(key: visit.key, isFounder: isFounder, salt: salt))
         }
         for index in people.indices where people[index].key == visit.key {
-            people[index].salt = salt
+            // A second region's record of the person may have an earlier tie.
+            if people[index].salt != Data(account.password.salt) { people[index].salt = salt }
             guard let person = visit.person else { continue }
             people[index].issuer = person.issuer
             people[index].subject = person.subject
             if let email = person.email { people[index].email = email }
         }
-        if isConnected { people.removeAll { !$0.governs(account) } }
+        if isConnected { people.removeAll { !$0.isFounder && $0.salt != salt } }
         if people.count > Self.peopleMax { people.remove(at: 1) }
     }
 

@@ -165,7 +165,7 @@ struct SignOnResources: ClientFeature {
         try passwords.limits.take(.lookup, .address(context.clientAddress.limitKey))
         let visit: SignOnVisit = try await access.visit(of: ticket, mustBeFresh: false)
         let old: SignOnIdentity.Tie? = visit.tie
-        if let old, let account = try await ownAccount(of: visit, named: name) {
+        if let account = try await access.ownAccount(of: visit, named: name), let old {
             guard old.holds(account) else { throw Denial.alreadyConnected(to: old.user) }
             try await access.note(visit, at: account, salt: old.salt)
             return try .uncached(["user": name.text], request, context)
@@ -179,7 +179,8 @@ struct SignOnResources: ClientFeature {
         try await access.replace(old, with: tie, of: ticket)
         let account: Account = Account(name: name, password: .unset(salt: Array(salt)))
         do {
-            try await access.requireNoAccount(of: ticket.person, except: name)
+            // Again, because another region may have stored a tie meanwhile.
+            try await access.ownAccount(of: visit, named: name)
             let welcome = try await admission.signUp(name, invitation: body.invitation, from: context.clientAddress) {
                 () async throws(Denial) -> Account in account
             }
@@ -210,23 +211,12 @@ struct SignOnResources: ClientFeature {
         try await passwords.allow([.connectSignOn], to: caller, password: body.password)
         let visit: SignOnVisit = try await access.visit(of: ticket, mustBeFresh: true)
         let salt: Data = Data(caller.account.password.salt)
-        if try await ownAccount(of: visit, named: caller.name) == nil {
-            try await access.requireNoAccount(of: ticket.person, except: caller.name)
-        }
+        try await access.ownAccount(of: visit, named: caller.name)
         try await access.replace(visit.tie, with: .init(user: caller.name.text, salt: salt, heldUntil: 0), of: ticket)
         try await access.note(visit, at: caller.account, salt: salt)
         if let mark = caller.account.tokenMark(of: caller.device) {
             try await access.ledgers.update(of: caller.account) { $0.addLogin(tokenMark: mark, by: visit, to: $1) }
         }
         return Response(status: .noContent)
-    }
-
-    /// Throws if the person has an account with another name, or is about to get one.
-    private func ownAccount(of visit: SignOnVisit, named name: UserName) async throws(Denial) -> Account? {
-        let account: Account? = try await access.account(of: visit.tie, person: visit.key)
-        guard let tie = visit.tie, tie.user != name.text else { return account }
-        if account != nil { throw .alreadyConnected(to: tie.user) }
-        if tie.heldUntil > WallClock.seconds { throw .changedMeanwhile }
-        return nil
     }
 }

@@ -15,6 +15,8 @@ struct NameComparison {
     private let dropsHandles: Bool
     private var holders: [Key: RegionsAnswer.Holder] = [:]
     private var found: [RegionsAnswer.Conflict] = []
+    /// The people at a provider who have two accounts.
+    private(set) var signOns: [RegionsAnswer.Conflict] = []
 
     init(dropsNames: Bool, dropsHandles: Bool) { (self.dropsNames, self.dropsHandles) = (dropsNames, dropsHandles) }
 
@@ -36,6 +38,15 @@ struct NameComparison {
             } else if let new = holders[key], isName || new.user != holder.user {
                 let isDropped: Bool = isName ? dropsNames : dropsHandles
                 found.append(.init(kind: kind, value: value, existing: holder, new: new, dropped: isDropped))
+            }
+        }
+        for person in account.signOns ?? [] {
+            guard let issuer = person.issuer, let subject = person.subject else { continue }
+            let key: Key = Key(kind: issuer, value: subject)
+            if isNew {
+                holders[key] = holder
+            } else if let new = holders[key], new.user != holder.user {
+                signOns.append(.init(kind: "sign-on", value: subject, existing: holder, new: new, dropped: false))
             }
         }
     }

@@ -78,6 +78,8 @@ public struct RegionsAnswer: Codable, Sendable {
     public var regions: [Entry]
     /// In a plan, and after a link: what exists twice.
     public var conflicts: [Conflict]?
+    /// The same for subjects of single sign-on, with the kind `sign-on`. They do not prevent the link.
+    public var doubleSignOns: [Conflict]?
     /// In a plan: whether the new region comes from a backup, and waits for its link.
     public var restored: Bool?
     /// After a region is unlinked or replaced: the names that stay closed. `nil` if nobody has looked for them.

@@ -253,6 +253,7 @@ struct RegionLinker: Sendable {
                 in: link.new, than: rivals, areDropped: request?.dropNames == true)
         }
         answer.conflicts = conflicts
+        if !comparison.signOns.isEmpty { answer.doubleSignOns = comparison.signOns.sorted { $0.value < $1.value } }
         return answer
     }
 

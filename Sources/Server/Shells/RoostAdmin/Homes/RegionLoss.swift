@@ -71,6 +71,7 @@ struct RegionLoss: Sendable {
         ) {
             if bringsBack { try await close(try await lostMovers(in: list)) }
             try await align(list)
+            if list.isEmpty { try await mendTiesAlone() }
             return try await accounts.listedNames(known: bringsBack ? await closedNames : []).map(\.text).sorted()
         }
         // A restore brings back people whom an unlink has listed.
@@ -144,11 +145,21 @@ struct RegionLoss: Sendable {
         let record: EpochRecord = try await exchange.control.ring()
         let (wholes, next): ([Address], Int?) = try await accounts.walk().page(at: cursor)
         if !record.otherRegions.isEmpty { try await staleHomes(in: record).correct(wholes) }
+        try await LostTies(registers: exchange.control.registers).mend(wholes)
         if let restoration = record.restoration, !restoration.isRewind {
             try await FormerHolders(registers: exchange.control.registers, random: accounts.admission.random)
                 .freeSeats(in: wholes, since: restoration.groupVersion, backupAt: restoration.backupAt)
         }
         return next
+    }
+
+    private func mendTiesAlone() async throws {
+        var next: Int? = 0
+        while let cursor = next {
+            let page: (wholes: [Address], next: Int?) = try await accounts.walk().page(at: cursor)
+            try await LostTies(registers: exchange.control.registers).mend(page.wholes)
+            next = page.next
+        }
     }
 
     private func patiently<Value>(_ advice: String, _ work: () async throws -> Value) async throws -> Value {

@@ -17,8 +17,9 @@ struct SignOnRecordTests {
         return try encoder.encode(value)
     }
 
-    @Test func `the samples open whole`() throws {
-        let (ledger, identity) = (try sample("ledger"), try sample("identity"))
+    @Test(arguments: ["ledger", "later-salts"])
+    func `the samples open whole`(name: String) throws {
+        let (ledger, identity) = (try sample(name), try sample("identity"))
         #expect(try encode(JSONDecoder().decode(SignOnLedger.self, from: ledger)) == ledger)
         #expect(try encode(JSONDecoder().decode(SignOnIdentity.self, from: identity)) == identity)
     }
