@@ -58,3 +58,6 @@ def test_stored_settings_open(own_network, roost, port):
         assert json.loads(blocks)[:-1] == json.loads(sample["blocks"])
         [[times]] = service.execute("ada", "SELECT json FROM setting WHERE name = 'lostTimes'")
         assert json.loads(times)[:-1] == json.loads(sample["lostTimes"])
+        run(*service.command("recovery", "new", "--password", PASSWORD, device="ada"))
+        [[proofs]] = service.execute("ada", "SELECT json FROM setting WHERE name = 'entryProofs'")
+        assert json.loads(proofs).items() > json.loads(sample["entryProofs"]).items()

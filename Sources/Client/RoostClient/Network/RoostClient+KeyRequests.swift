@@ -8,6 +8,7 @@ import RoostEncryption
 /// The fields of all resources for keys. `Data` is written in base64.
 private struct Fields: Codable {
     var entries: [Data]?
+    var proofs: [String]?
     var entry: Data?
     var password: String?
     var prekey: Data?
@@ -15,6 +16,16 @@ private struct Fields: Codable {
     var keys: Data?
     var request: Data?
     var answer: Data?
+}
+
+extension EncryptedSession.Answer {
+    fileprivate init(_ failure: RoostClient.Failure) {
+        switch failure {
+        case .refused(let code, let text): self = .refused(code: code, text: text)
+        case .wrongCredentials: self = .refused(code: "WRONG_CREDENTIALS", text: failure.description)
+        default: self = .unavailable
+        }
+    }
 }
 
 /// The machine's HTTP requests.
@@ -26,11 +37,7 @@ extension RoostClient {
             do throws(Failure) {
                 answer = try await self.answer(to: request.kind)
             } catch {
-                switch error {
-                case .refused(let code, let text): answer = .refused(code: code, text: text)
-                case .wrongCredentials: answer = .refused(code: "WRONG_CREDENTIALS", text: error.description)
-                default: answer = .unavailable
-                }
+                answer = EncryptedSession.Answer(error)
             }
             // With another link, the machine may be another one too.
             if network.link === link { backgroundStep { _ in machine?.answered(request, with: answer, now: now) } }
@@ -42,7 +49,10 @@ extension RoostClient {
         switch question {
         case .fetchKeys(let user, let from):
             let option = machine?.encryption.needsPrekeys(of: user) == false ? "&prekeys=false" : ""
-            return .keys(try await request(.GET, "/v1/users/\(user)/keys?from=\(from)\(option)", as: KeysAnswer.self))
+            let path: String = "/v1/users/\(user)/keys?from=\(from)&proofs=true\(option)"
+            let shown: ProvenKeys = try await request(.GET, path, as: ProvenKeys.self)
+            if shown.hasProofs { try read(shown.keep) }
+            return .keys(shown.keys)
         case .fetchGroup(let group):
             return .members(try await request(.GET, "/v1/groups/\(group)", as: MembersAnswer.self))
         case .fetchGroups: return .groups(try await groups().compactMap { Address($0.id) })
@@ -52,8 +62,9 @@ extension RoostClient {
             else { return .unavailable }
             return .link(device: device, keys: Array(keys), request: Array(tag), answer: link.answer.map { Array($0) })
         case .appendEntries(let entries, let index):
-            try await request(
-                .PUT, "/v1/me/keys/\(index)", Fields(entries: entries.map { Data($0) }, password: password))
+            let proofs: [String] = try read { try ProvenKeys.proofs(of: entries, in: $0) }
+            let fields: Fields = Fields(entries: entries.map { Data($0) }, proofs: proofs, password: password)
+            try await request(.PUT, "/v1/me/keys/\(index)", fields)
         case .beginIdentity(let entry):
             try await request(.POST, "/v1/me/identity", Fields(entry: Data(entry), password: password))
         case .uploadPrekey(_, let prekey): try await request(.PUT, "/v1/me/prekey", Fields(prekey: Data(prekey)))

@@ -51,9 +51,9 @@ extension RoostClient {
     /// Starts the requests of one step.
     func start(_ requests: [KeyRequest]) {
         guard let link = network.link, let hasLargeGroups = machine?.encryption.hasLargeGroups else { return }
-        let ofKeys = requests.filter(\.isForKeys)
+        let ofKeys = requests.filter { $0.isForKeys(besides: login.owner) }
         let areMany = hasLargeGroups && ofKeys.count > RoostClient.singleFetchesMax
-        for request in requests where !(areMany && request.isForKeys) { start(request) }
+        for request in requests where !(areMany && request.isForKeys(besides: login.owner)) { start(request) }
         if areMany { Task { await fetchMany(ofKeys, for: link) } }
     }
 
@@ -86,7 +86,8 @@ extension RoostClient {
 }
 
 extension KeyRequest {
-    fileprivate var isForKeys: Bool {
-        if case .fetchKeys = kind { true } else { false }
+    /// The own keys are fetched alone, as ``ProvenKeys``.
+    fileprivate func isForKeys(besides own: String?) -> Bool {
+        if case .fetchKeys(let user, _) = kind { user.text != own } else { false }
     }
 }

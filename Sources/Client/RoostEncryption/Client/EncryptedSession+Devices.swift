@@ -4,7 +4,7 @@ import RoostCore
 extension EncryptedSession {
     /// How often a change is signed, if other devices change the chain at the same time.
     private static let changeTriesMax = 5
-    private static let entriesOfRequestMax = 64
+    private static let entriesOfRequestMax = 48
 
     /// Adds the new device that shows this code. Ask the person first: it will read all messages.
     public mutating func addDevice(code: LinkCode) throws(ChangeFailure) -> [Action] {

@@ -9,6 +9,9 @@ public protocol RegisterService: Sendable {
     /// Whether the cluster's version lets registers hold the signatures of group changes.
     var storesGroupSignatures: Bool { get async }
 
+    /// Whether all nodes of all regions are known to give the proofs of a chain's entries.
+    var provesEntries: Bool { get async }
+
     /// When the cluster was restored from a backup; `nil` if it was not.
     var restoredAt: WallTime? { get async }
 
@@ -26,6 +29,9 @@ public protocol RegisterService: Sendable {
 }
 
 extension RegisterService {
+    /// Registers without a ring need no proofs.
+    public var provesEntries: Bool { false }
+
     /// Registers without a ring are never restored.
     public var restoredAt: WallTime? { nil }
 

@@ -7,7 +7,7 @@ import RoostServerCore
 /// The raw value of a part or a record is its stored name: 1 to 16 characters of `a-z`.
 public enum StoredKind: String, CaseIterable, Sendable {
     case account, handle, group, mailbox, file, avatar, fileCopy = "copy", listedName
-    case backlog, signOnLedger = "signonledger"
+    case deletions, backlog, signOnLedger = "signonledger", entryProofs = "entryproofs", retired
     case order, groups, people, keys, chainPage, quotas, push, backup, created, released, withheld, home, firstHome
     case invitation, invitations, reset, signOn = "signon", signOnUser = "signonuser", reports, audit
     case groupSettings = "groupsettings", signUp = "signup", readToken = "readtoken", regionNote = "regionnote"
@@ -92,7 +92,11 @@ public enum StoredKind: String, CaseIterable, Sendable {
             Rules(
                 .ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, backup: .withoutChanges,
                 restore: .copy)
-        case .push, .signOnLedger:
+        // The chat backups of the last 14 days. A thief may have deleted the account, so only an operator's deletion
+        // empties it. It shows nothing to a holder of the name who lacks the recovery code.
+        case .retired:
+            Rules(.ofUser, check: nil, deletion: .keep, release: .keep, move: .follow, backup: .save, restore: .copy)
+        case .push, .signOnLedger, .entryProofs:
             Rules(.ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, backup: .save, restore: .copy)
         // The time of creation. It is not in the account, because older nodes refuse an account with another field.
         case .created:
@@ -128,6 +132,9 @@ public enum StoredKind: String, CaseIterable, Sendable {
             Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .copy)
         // Each region's copy of `released`, which outlasts the loss of the home. It is written with that mark.
         case .releaseNote:
+            Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .copy)
+        // A name leaves this list when its deletion is complete. An entry for an account in use does nothing.
+        case .deletions:
             Rules(.ofCluster, check: nil, deletion: .keep, release: .keep, move: .stay, backup: .save, restore: .copy)
         // Operators need them most when an account is gone.
         case .reports, .audit:

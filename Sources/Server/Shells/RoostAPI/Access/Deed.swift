@@ -13,7 +13,7 @@ enum Proof: Sendable {
     case code
     /// The same, after an operator has ended the code.
     case endedCode
-    /// The devices concerned are from a backup that was restored lately, so they may repeat lost entries of the chain.
+    /// The entries of the chain count as accepted before, and lost by a restore: see ``EntryProofs``.
     case restore
 }
 

@@ -1,3 +1,4 @@
+import Foundation
 import RoostCore
 import RoostTransport
 
@@ -15,5 +16,24 @@ extension KeyAccess {
             return false
         }
         return caller.account.devices.allSatisfy { !devices.contains($0.id) || $0.addedAt < restoredAt }
+    }
+
+    /// Those of the entries that count as accepted before, and so need no password. A linked device's proof is enough
+    /// at any time, because the account may have left the restored region. `mayBeLost` is from ``areFromBackup``.
+    func lost(
+        among entries: [ChainEntry], at index: Int, of stored: PublishedKeys?, by caller: AccountAccess.Caller,
+        shown: [Data], mayBeLost: Bool
+    ) async throws(Denial) -> [ChainEntry] {
+        guard mayBeLost || !shown.isEmpty && stored?.device(caller.device) != nil else { return [] }
+        guard let stored, let known = try await proofs(of: caller.name) else { return mayBeLost ? entries : [] }
+        let restoredAt: WallTime = await registers.restoreTime(of: caller.name) ?? .highest
+        var lost: [ChainEntry] = []
+        for (number, entry) in zip(index..., entries) {
+            let proof: [UInt8] = known.proof(of: entry, identity: stored.identity)
+            let isBound: Bool = known.binds(caller.device, at: number, of: stored, restoredAt: restoredAt)
+            let isProven: Bool = shown.prefix(entries.count).contains { constantTimeEqual(Array($0), proof) }
+            if isProven || mayBeLost && !isBound { lost.append(entry) }
+        }
+        return lost
     }
 }

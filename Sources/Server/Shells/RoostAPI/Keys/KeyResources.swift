@@ -32,12 +32,16 @@ struct KeyResources: ClientFeature {
         let deleted: Bool?
         /// When the name was last given out again, before this account got it.
         let releasedAtMs: UInt64?
+        /// Only for the account's own devices.
+        let proofs: [String: Data]?
     }
 
     struct NewEntries: Decodable {
         let entries: [Data]
         /// Needed to remove another device that is logged in.
         var password: String?
+        /// In its place, for entries that the nodes have lost.
+        var proofs: [Data]?
     }
 
     struct NewIdentity: Decodable {
@@ -74,13 +78,16 @@ struct KeyResources: ClientFeature {
         let caller = try await access.caller(of: request)
         let name: UserName = try context.userName()
         let from = try KeyResources.entryNumber(request.uri.queryParameters["from"].map { String($0) } ?? "0")
-        var answer = try await shownKeys(of: name, from: from, for: caller)
+        let keepsProofs: Bool = request.uri.queryParameters["proofs"] == "true"
+        var answer = try await shownKeys(of: name, from: from, for: caller, keepsProofs: keepsProofs)
         if request.uri.queryParameters["prekeys"] == "false" { answer.prekeys = nil }
         return try answer.response(from: request, context: context)
     }
 
     /// What the caller may see of a user's keys.
-    func shownKeys(of name: UserName, from: Int, for caller: AccountAccess.Caller) async throws(Denial) -> Keys {
+    func shownKeys(of name: UserName, from: Int, for caller: AccountAccess.Caller, keepsProofs: Bool = false)
+        async throws(Denial) -> Keys
+    {
         let account =
             name == caller.name
             ? caller.account : try await access.person(named: name, for: caller.name, counting: .misses)
@@ -96,11 +103,19 @@ struct KeyResources: ClientFeature {
             length = from
         }
         let released: WallTime? = account == nil || name == caller.name ? nil : try await access.releaseTime(of: name)
+        var proofs: EntryProofs?
+        // A device that is ahead will not fetch the entries that it uploads, so it is noted after that.
+        if name == caller.name, keepsProofs, from <= published.length {
+            proofs = try await keys.proofs(keptBy: caller, for: published, random: passwords.passwords)
+        } else if name == caller.name, !entries.isEmpty {
+            proofs = try await keys.proofs(of: name)
+        }
         return Keys(
             user: name.text, identity: Data(published.identity), head: published.recent.last.map { Data($0.hash) },
             length: length, from: from, entries: entries.map { Data($0.bytes) },
             prekeys: isComplete ? KeyResources.prekeys(published, account?.devices ?? []) : nil,
-            deleted: account == nil ? true : nil, releasedAtMs: released?.milliseconds)
+            deleted: account == nil ? true : nil, releasedAtMs: released?.milliseconds,
+            proofs: proofs?.table(of: entries, identity: published.identity))
     }
 
     /// The prekeys of devices that are listed and logged in. Nobody should write to others.
@@ -127,13 +142,13 @@ struct KeyResources: ClientFeature {
         let cost = (entries.count + KeyResources.entriesPerChange - 1) / KeyResources.entriesPerChange
         try await access.limits.counting(.chain, KeyResources.limitKey(caller), count: cost) {
             () async throws(Denial) in
-            try await append(entries, at: index, cost: cost, caller, password: body.password)
+            try await append(entries, at: index, cost: cost, caller, body)
         }
         return Response(status: .noContent)
     }
 
     private func append(
-        _ entries: [ChainEntry], at index: Int, cost: Int, _ caller: AccountAccess.Caller, password: String?
+        _ entries: [ChainEntry], at index: Int, cost: Int, _ caller: AccountAccess.Caller, _ body: NewEntries
     ) async throws(Denial) {
         let stored = try await keys.keysToChange(of: caller.name)
         let next = try KeyResources.check(entries, at: index, stored, of: caller.name)
@@ -144,8 +159,11 @@ struct KeyResources: ClientFeature {
         let removed = entries.filter { $0.change == .remove }.map(\.device).filter(isLoggedIn)
         // Clients repeat lost entries by themselves, so without the password, and for devices whose login is lost.
         let mayBeLost = await keys.areFromBackup(removed + [caller.device], of: caller)
+        let lost: [ChainEntry] = try await keys.lost(
+            among: entries, at: index, of: stored, by: caller, shown: body.proofs ?? [], mayBeLost: mayBeLost)
         for device in next.devices where stored?.device(device.id) == nil {
-            guard isLoggedIn(device.id) || mayBeLost || device.id.isRecoveryCode else { throw .unknownDevice }
+            let isLost: Bool = lost.contains { $0.device == device.id }
+            guard isLoggedIn(device.id) || isLost || device.id.isRecoveryCode else { throw .unknownDevice }
         }
         // A device that was logged out stays in the chain until another one removes it. A linked one may pass its
         // entries on, because it could sign them itself.
@@ -154,7 +172,7 @@ struct KeyResources: ClientFeature {
             if caller.account.devices.contains(where: { $0.id == entry.signer && !$0.hasEndedLogin }) {
                 proofs.insert(.login)
             }
-            if mayBeLost { proofs.insert(.restore) }
+            if lost.contains(entry) { proofs.insert(.restore) }
             guard Deed.signEntry.verdict(on: proofs) == .allowed else {
                 throw .badKeys("the device that has signed an entry is logged out: use another one")
             }
@@ -164,12 +182,13 @@ struct KeyResources: ClientFeature {
         }
         let ofCode: [Deed] = entries.filter(\.device.isRecoveryCode).map { $0.change == .remove ? .endCode : .makeCode }
         let endings: [ChainEntry] = entries.filter { $0.device != caller.device && removed.contains($0.device) }
-        var shown: Set<Proof> = mayBeLost && password == nil ? [.restore] : []
+        let guarded: [ChainEntry] = endings + entries.filter(\.device.isRecoveryCode)
+        var shown: Set<Proof> = body.password == nil && guarded.allSatisfy({ lost.contains($0) }) ? [.restore] : []
         if let first = endings.first, endings.allSatisfy(\.signer.isRecoveryCode) {
             shown.insert((stored ?? next).proof(of: first.signer))
         }
         let deeds: [Deed] = ofCode + endings.map { _ in .endDevice }
-        try await passwords.allow(deeds, to: caller, password: password, shown: shown)
+        try await passwords.allow(deeds, to: caller, password: body.password, shown: shown)
         // A chain begins only once, and a repeated request changes nothing.
         if let stored, stored != next, let last = entries.last {
             try await access.countChange(last, of: stored, cost: cost, by: caller)
@@ -180,7 +199,7 @@ struct KeyResources: ClientFeature {
             try await keys.announceIdentity(of: caller.name, first: first)
         }
         if deeds.contains(.endCode), next.recoveryCode == nil {
-            try await access.registers.empty(.backup, of: caller.name)
+            try await BackupRetirement(registers: access.registers, user: caller.name).removeAll()
         }
         // Last: if this fails, the client repeats the request, and the entries are found in the chain.
         for device in removed {
@@ -236,6 +255,7 @@ struct KeyResources: ClientFeature {
             if let stored = try await keys.keys(of: caller.name), stored.identity != entry.hash {
                 try await access.countChange(entry, of: stored, cost: KeyResources.identityCost, by: caller)
             }
+            try await BackupRetirement(registers: access.registers, user: caller.name).retireAll()
             // The password stays. This removes the other devices, and fails if the password is a different one by now.
             try await access.change(caller.name, change)
             if try await keys.change(caller.name, .restart(entry))?.recoveryCode == nil {

@@ -15,6 +15,8 @@ package final class RegionCalls: Sendable {
         var regions: [Region] = []
         /// The seed to ask first, modulo their number.
         var turns: [ClusterID: Int] = [:]
+        /// `true` for the regions that can no longer run release 0.7, and `false` while one is being asked.
+        var finalized: [ClusterID: Bool] = [:]
     }
 
     package static let anyCluster = ClusterID(high: 0, low: 0)
@@ -83,6 +85,20 @@ package final class RegionCalls: Sendable {
     /// Whether a node of release 0.7 does not know the topic. Only these words tell it from a later one that starts.
     static func isUnknownToOldRelease(_ refusal: Denial) -> Bool {
         refusal.text.hasSuffix("its node is still starting, or has an older release")
+    }
+
+    /// Whether no other region can run release 0.7. It does not wait for them, but asks for the next call.
+    package func knowsAllAsFinalized() -> Bool {
+        let unknown: [Region] = others.filter { region in state.withLock { $0.finalized[region.id] != true } }
+        for region in unknown where state.withLock({ $0.finalized[region.id] == nil }) {
+            state.withLock { $0.finalized[region.id] = false }
+            Task {
+                let answer: Bool?
+                do { answer = try await keepsBacklogs(region) ? true : nil } catch { answer = nil }
+                state.withLock { $0.finalized[region.id] = answer }
+            }
+        }
+        return unknown.isEmpty
     }
 
     /// Asks one seed after the other, or this node for its own region. Throws a `Denial`.

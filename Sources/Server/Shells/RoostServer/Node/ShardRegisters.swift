@@ -16,6 +16,13 @@ struct ShardRegisters: RegisterService {
         get async { await control.read { $0.record?.clusterVersion ?? 0 } >= EpochRecord.groupSignaturesVersion }
     }
 
+    var provesEntries: Bool {
+        get async {
+            let isUpgraded: Bool = await control.read { $0.record?.clusterVersion ?? 0 } >= EpochRecord.backlogVersion
+            return isUpgraded && control.regionCalls.knowsAllAsFinalized()
+        }
+    }
+
     var restoredAt: WallTime? {
         get async { await control.read { $0.record?.restoration?.restoredAt } }
     }
