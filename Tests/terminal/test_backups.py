@@ -98,11 +98,12 @@ def test_a_backup_is_named_before_it_goes_and_can_be_taken_over(scene):
 
 def test_a_recovery_names_the_backup_that_needs_an_earlier_code(scene):
     code = scene.script("laptop", "new").stdout
-    assert f"--without {scene.phone}" in scene.script("new", "use", "--remove-others", typed=code, code=1).stderr
     assert f"earlier code opens the backup of device {scene.phone}" in scene.script("new", "use", typed=code).stderr
     wrong = scene.script("new", "take-over", typed=code, code=1)
     assert "taken over: 0." in wrong.stdout and f"does not open the backup of device {scene.phone}" in wrong.stderr
     assert "taken over: 1." in scene.script("new", "take-over", typed=scene.code).stdout
+    assert "after 14 days" in scene.script("last", "use", "--remove-others", typed=code).stderr
+    assert f"{scene.phone} (retired" in scene.script("last", "list", "--retired", typed=scene.code).stdout
 
 
 def test_a_person_is_asked_for_the_old_code(scene):

@@ -1,11 +1,9 @@
 """A thief has alice's password, device or recovery code, and an operator helps her."""
 
 import concurrent.futures
-import contextlib
 import http.client
 import json
 import os
-import sqlite3
 import threading
 
 import pytest
@@ -44,9 +42,6 @@ class Scene:
 
     def use(self, link):
         return self.ask("POST password-reset", {"code": link["code"], "password": LAST})
-
-    def backups(self, password):
-        return self.ask("GET me/backup", token=self.log_in(password).json()["token"]).json()["backups"]
 
 
 @pytest.fixture
@@ -94,25 +89,6 @@ def test_a_link_lifts_the_protection_of_a_code(scene, words):
     scene.on("phone", "recovery", "password", password=THIEFS)
     scene.use(scene.operate(*words)).ok()
     scene.ask("DELETE me", {"password": LAST}, scene.log_in(LAST).json()["token"]).ok()
-
-
-def test_a_stolen_device_drops_no_backup_while_the_code_is_protected(scene, person):
-    [backup] = scene.backups(FIRST)
-    scene.on("alice", "recovery", "use", typed=scene.code)
-    scene.on("alice", "recovery", "password", password=THIEFS)
-    [path] = scene.folder.glob("alice/roost/*/roost.sqlite")
-    with contextlib.closing(sqlite3.connect(path)) as database:
-        [[_, token]] = database.execute("SELECT * FROM setting WHERE name = 'token'")
-    stolen = person("alice", scene.node, registers=False)
-    stolen.prints("connected to")
-    stolen.enter(f"/remove-device {backup['device']}", THIEFS)
-    stolen.prints("is removed")
-    drop = "PATCH me/backup", {"code": backup["code"], "drop": [backup["device"]]}, json.loads(token)
-    scene.ask(*drop).ok()
-    assert backup in scene.backups(THIEFS)
-    scene.use(scene.operate("reset-password")).ok()
-    scene.ask(*drop).ok()
-    assert backup in scene.backups(LAST)
 
 
 def test_a_login_on_its_way_does_not_outlast_the_password(scene):

@@ -1,7 +1,6 @@
 """People link and lose devices, use recovery codes, and change passwords."""
 
 import json
-import re
 
 from operators.restoring.case import admin
 
@@ -31,12 +30,14 @@ def recovery(world, name, verb):
 
 
 def use_code(world, account, device, *options):
-    """Gives up the backups for earlier codes."""
-    result = device.run(account.home, "recovery", "use", *options, input=world.result(account, "code"), code=None)
-    if advice := re.search(r"add (--without \d+)", result.stderr):
-        use_code(world, account, device, *options, *advice[1].split())
-    else:
-        assert result.returncode == 0, result.stderr
+    device.run(account.home, "recovery", "use", *options, input=world.result(account, "code"))
+
+
+def expect_saved_chats(world, account, device):
+    device.start(account.home)
+    device.look()
+    missing = sorted(text for text in world.saved_chats.get(account.saved, []) if not device.line(text))
+    world.expect(not missing, "saved chats come back", f"{device.name} lacks {missing}")
 
 
 def require_take_back(world):
@@ -144,10 +145,12 @@ class TakeOverChats(SaveChats):
     def perform(self, world):
         require(world, "recovery", "take-over")
         super().perform(world)
-        account, listed = world.model.holder(self.name), recovery(world, self.name, "list").splitlines()
+        account, device = world.model.holder(self.name), world.device(self.name)
+        code = world.result(account, "code")
+        listed = device.run(account.home, "recovery", "list", "--retired", input=code).stdout.splitlines()
         others = [line.split()[1] for line in listed if "this device" not in line]
-        words = "recovery", "take-over", *(f"--without={device}" for device in others)
-        said = world.device(self.name).run(account.home, *words, input=world.result(account, "code")).stdout
+        words = "recovery", "take-over", *(f"--without={other}" for other in others)
+        said = device.run(account.home, *words, input=code).stdout
         world.expect("taken over: 0." in said, "no saved message comes twice", said)
 
 
@@ -174,10 +177,7 @@ class UseCode(Step):
         account, device = world.model.holder(self.name), world.new_device(self.name)
         options = ["--password", password(world.model.now), "--remove-others", *["--skip-damage"] * (not account.saved)]
         use_code(world, account, device, *options)
-        device.start(account.home)
-        device.look()
-        missing = sorted(text for text in world.saved_chats.get(account.saved, []) if not device.line(text))
-        world.expect(not missing, "saved chats come back", f"{device.name} lacks {missing}")
+        expect_saved_chats(world, account, device)
 
     def note(self, model):
         account = model.holder(self.name)

@@ -3,7 +3,17 @@
 from ..access_checks import succeeds
 from ..device import Device
 from ..model import password
-from .devices import MakeCode, ResetPassword, TakeBack, UseCode, has_code, lose_all, require_take_back, use_code
+from .devices import (
+    MakeCode,
+    ResetPassword,
+    TakeBack,
+    UseCode,
+    expect_saved_chats,
+    has_code,
+    lose_all,
+    require_take_back,
+    use_code,
+)
 
 STOLEN, RULE = "stolen horse", "a thief keeps nothing"
 
@@ -58,3 +68,38 @@ class StealCode(StealPassword):
         thief = Device(world, self.name, f"thief{world.model.now}")
         use_code(world, account, thief, "--password", STOLEN, "--remove-others")
         return thief
+
+
+class WreckByPassword(StealPassword):
+    """The thief also tries to destroy the backups. The owner begins a new identity, and takes the retired ones over."""
+
+    weight = 1
+
+    def perform(self, world):
+        require_take_back(world)
+        account, now = world.model.holder(self.name), world.model.now
+        lose_all(world, self.name)
+        # The nodes refuse all this to a stolen device, which has set the password.
+        if linked := self.set_password(world, account):
+            for verb in "new", "off":
+                linked.run(account.home, "recovery", verb, "--password", STOLEN, code=None)
+        thief = Device(world, self.name, f"wrecker{now}")
+        thief.start(account.home, "--password", STOLEN)
+        thief.terminal.see("/add-device")
+        thief.ask("/new-identity", STOLEN, answer="you have a new identity|the recovery code stays")
+        thief.stop()
+
+        TakeBack(self.name).perform(world)
+        device = world.devices[now]
+        device.run(account.home, "recovery", "take-over", "--skip-damage", input=world.result(account, "code"))
+        world.keep(device.run(account.home, "recovery", "new", "--password", password(now)).stdout)
+        expect_saved_chats(world, account, device)
+        world.saved_chats[now] = world.saved_chats[account.saved]
+
+
+class WreckByDevice(WreckByPassword, StealDevice):
+    pass
+
+
+class WreckByCode(WreckByPassword, StealCode):
+    pass

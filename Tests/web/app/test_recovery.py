@@ -269,6 +269,8 @@ def test_two_devices_a_replaced_code_and_a_forgotten_password(world):
     mira.page.reload()
     mira.see(".card", "this device saves no backup")
     mira.push("It is mine")
+    mira.page.fill("#code", code)
+    mira.push("Use this code")
     until("a backup by itself", lambda: [backup["code"] for backup in mira.api("GET", "me/backup")["backups"]]
           == [act(mira, "return home.client.trust.code")] * 2)
 
@@ -307,6 +309,8 @@ def with_two_backups(world):
     second.see(".msg", "Both")
     second.go("settings/recovery")
     second.click(".room .row", "It is mine")
+    second.page.fill("#code", code)
+    second.push("Use this code")
     second.see(".row", "Back up now")
     act(mira, FILL, {"chat": jonas.name, "count": 1})
     for tab in mira, second:
@@ -327,6 +331,33 @@ def test_a_new_code_takes_over_the_backup_of_a_removed_device(world):
     second.enter_password()
     second.see_no("dialog")
     same([entry[1] for entry in act(recover(world, second.name, code), HISTORY, chat)], ["Marmalade 0: ", "Both"])
+
+
+def test_an_ended_code_brings_the_chats_to_a_new_identity(world):
+    second, chat, old_code = with_two_backups(world)
+    act(second, "await home.client.remove({ ...home.chats.get(value).last, type: 'gone' })", chat)
+    save(second)
+    second.page.close()
+    new = world.visit(second.name).log_in()
+    new.see(".digits")
+    new.push("I have no other device")
+    new.see("dialog", "For 14 days")
+    new.enter_password()
+    new.see(".app")
+    new.go("settings/recovery")
+    for reads_all, texts in (False, ["Marmalade 0: "]), (True, ["Marmalade 0: ", "Both"]):
+        new.click(".room .row", "Bring back lost chats")
+        new.page.fill("#code", new.page.evaluate(OTHER_CODE))
+        new.push("Look for backups")
+        new.see("dialog [role=alert]", "no backup for this code")
+        new.page.fill("#code", old_code)
+        new.push("Look for backups")
+        new.see("dialog .switch[id^=row-Also]").set_checked(reads_all)
+        if reads_all:
+            review(new, "recovery-retired")
+        new.push("Bring them back")
+        new.see_no("dialog")
+        same([entry[1] for entry in act(new, HISTORY, chat)], texts)
 
 
 def test_a_recovery_takes_an_old_code_and_leaves_out_a_stolen_device(world):
