@@ -4,19 +4,20 @@ import base64
 
 from operators.test_identities import OlderBackup
 
-from .holders import ADD, REMOVE, Account, Keys
+from .holders import ADD, REMOVE, Account, Keys, encoded
 
 
 def fetch(account, device, option="&proofs=true"):
     answer = account.site.call(f"users/{account.name}/keys?from=0{option}", token=device.token)
     account.chain[1:] = map(base64.b64decode, answer["entries"])
-    return list(answer.get("proofs", {}).values())
+    return answer.get("proofs")
 
 
 def upload(account, device, proofs, *changes):
     fetch(account, device, "")
     entries = list(device.entries(account.chain[-1], *changes))
-    body = {"entries": entries, "proofs": proofs}
+    names = [encoded(verb + other.id.to_bytes(8)) for verb, other in changes]
+    body = {"entries": entries, "proofs": proofs and [proofs.get(name, min(proofs.values())) for name in names]}
     answer = account.site.call(f"me/keys/{len(account.chain) - 1}", body, device.token, "PUT")
     assert not answer or answer["error"]["code"] == "WRONG_CREDENTIALS", answer
     return not answer
