@@ -42,7 +42,7 @@ struct Restores {
 
     private var known: [Known] { get throws { try history.value([Known].self, named: Restores.knownName) ?? [] } }
 
-    func hasOne(after time: Int64) throws -> Bool { try known.contains { !$0.isOfGoneRegion && $0.end > time } }
+    func hasOne(after time: Int64) throws -> Bool { try known.contains { $0.end > time } }
 
     /// Whether a request changes the account, its devices or its groups at the person's wish.
     static func isChange(_ method: HTTPMethod, _ path: String) -> Bool {

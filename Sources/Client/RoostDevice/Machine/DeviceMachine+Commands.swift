@@ -66,7 +66,7 @@ extension DeviceMachine {
     /// the messages open again when they are delivered.
     public func preview(_ messages: [ServerFrame.Message], keys: KeysAnswer) -> [EncryptedSession.Message] {
         let all: [Incoming] = messages.compactMap { Incoming($0, to: encryption.user) }
-        return encryption.preview(all.filter { !wasBlocked($0) }, keys: keys, now: wall)
+        return encryption.keys.preview(all.filter { !wasBlocked($0) }, keys: keys, now: wall)
     }
 
     /// Fetches the chain of an account, for its safety number or its devices. It is there when

@@ -137,22 +137,6 @@ extension EncryptedSession {
         changePerson(other) { ($0.isAccepted, $0.talkedAt) = (true, now) }
     }
 
-    /// Decrypts messages on a copy of the keys. `shown` is their author's chain from entry 0 on.
-    public func preview(_ messages: [Incoming], keys shown: KeysAnswer, now: WallTime) -> [Message] {
-        var copy = keys
-        return messages.compactMap { incoming in
-            do throws(Refused) {
-                try copy.append(Array(shown.entries.dropFirst(copy[shown.user].chain.entries.count)), to: shown.user)
-                let opened = try copy.open(
-                    incoming.body, route: incoming.route, lifetimeSeconds: incoming.lifetimeSeconds, now: now)
-                return opened.content.isControl
-                    ? nil : Message(id: opened.id, place: incoming.place, content: opened.content)
-            } catch {
-                return nil  // It is repaired when it is delivered.
-            }
-        }
-    }
-
     /// The author of an unread message has sent it again; `nil` if it is gone.
     mutating func replace(
         _ id: MessageID, _ json: [UInt8]?, to: Address?, from user: UserName, in group: Address?, now: WallTime

@@ -40,6 +40,18 @@ public struct AccountAccess: Sendable {
         return account
     }
 
+    /// Ends a login. A read at the same time can restart the round, which then finds its own removal. So the account
+    /// from before decides whether the device is unknown.
+    package func end(
+        _ device: DeviceID, of name: UserName, in before: Account?, by ending: (DeviceID) -> AccountChange
+    ) async throws(Denial) {
+        do throws(Denial) {
+            try await change(name, ending(device))
+        } catch {
+            guard error == .unknownDevice, before?.tokenMark(of: device) != nil else { throw error }
+        }
+    }
+
     private func account(in answer: AccountAnswer) throws(Denial) -> Account? {
         switch answer {
         case .account(let account): return account

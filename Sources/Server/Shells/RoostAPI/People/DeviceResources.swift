@@ -56,12 +56,7 @@ struct DeviceResources: ClientFeature {
         let caller = try await access.caller(of: request, share: .device)
         let device = try context.device()
         try await linked.allowEnding(device, by: caller) { try await RequestBody.password(request, context) }
-        do throws(Denial) {
-            try await access.change(caller.name, .removeDevice(device))
-        } catch {
-            // A read at the same time can restart the round, which then finds its own removal.
-            guard error == .unknownDevice, caller.account.tokenMark(of: device) != nil else { throw error }
-        }
+        try await access.end(device, of: caller.name, in: caller.account, by: AccountChange.removeDevice)
         return Response(status: .noContent)
     }
 }

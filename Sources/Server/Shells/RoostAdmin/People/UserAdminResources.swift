@@ -81,7 +81,8 @@ struct UserAdminResources: AdminFeature {
 
     private func logOut(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let name: UserName = try context.userName()
-        try await AccountAccess(registers: registers).change(name, .logOut(try context.device()))
+        let access: AccountAccess = AccountAccess(registers: registers)
+        try await access.end(context.device(), of: name, in: access.account(named: name), by: AccountChange.logOut)
         return try .uncached(try await user(name), request, context)
     }
 
