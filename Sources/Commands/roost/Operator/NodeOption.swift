@@ -17,7 +17,7 @@ struct NodeOption: ParsableArguments {
     var node: String?
     @Option(help: "The node to ask, by its data directory.")
     var data: String?
-    @Option(help: "The token to use. A node on another machine needs a copy of admin-token from its data directory.")
+    @Option(help: "For a node on another machine: a copy of the file admin-token in its data directory.")
     var tokenFile: String?
 
     /// The options that make a suggested command ask the same node.
@@ -52,7 +52,7 @@ struct NodeOption: ParsableArguments {
 
     /// A node and the access to it.
     struct Found {
-        var access: OperatorAccess
+        let access: OperatorAccess
         /// Its client address, if it runs on this machine.
         var clients: String?
         /// Its data directory, if it runs on this machine.
@@ -72,12 +72,6 @@ struct NodeOption: ParsableArguments {
     /// Finds the node. Among several members of one cluster on this machine, any will do. To change something while all
     /// nodes still wait, the caller must name one.
     func find(toChange: Bool = false) async throws -> Found {
-        var found: Found = try await locate(toChange: toChange)
-        if let tokenFile, found.directory != nil { found.access.token = try NodeOption.token(in: tokenFile) }
-        return found
-    }
-
-    private func locate(toChange: Bool) async throws -> Found {
         if let data { return Found(try LocalNode(directory: URL(filePath: data).standardizedFileURL.path)) }
         let processes = NodeProcesses()
         if let node { return try find(node, among: processes) }
