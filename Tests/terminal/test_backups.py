@@ -151,3 +151,20 @@ def test_a_recovered_message_stays_undelivered(scene):
     scene.script("phone", "save")
     scene.script("new", "use", "--remove-others", typed=scene.code)
     Terminal(scene, "ada-new").has("bob", "Early", "✗")
+
+
+@pytest.mark.parametrize("is_blocked", [False, True])
+def test_a_recovery_notices_a_contacts_new_identity(scene, is_blocked):
+    if is_blocked:
+        phone = Terminal(scene, "ada-phone")
+        phone.see("connected to")
+        phone.enter("/block bob")
+        phone.leave()
+    bob = Terminal(scene, "bob-new", "--password", PASSWORD, "--node", scene.nodes[0].url)
+    bob.see("/add-device")
+    bob.enter("/new-identity", PASSWORD)
+    bob.see("waiting for this message")
+    scene.script("new", "use", "--remove-others", typed=scene.code)
+    ada = Terminal(scene, "ada-new")
+    ada.has("bob", "(bob has a new identity)")
+    ada.has("bob", "Early", "not delivered: bob has a new identity")

@@ -157,7 +157,7 @@ function noteDevices(state, before, chain) {
 }
 
 /** @param {State} state @param {string} user */
-const chatsWith = ({ groups }, user) => [user].concat(
+export const chatsWith = ({ groups }, user) => [user].concat(
     groups.entries.flatMap(([name, { hasLeft, members }]) => (!hasLeft && members.members.includes(user) ? name : [])));
 
 /** @param {State} state @param {Chain} chain @param {any[]} published */

@@ -1,6 +1,7 @@
+import { toBase64 } from "../encryption/bytes.js";
 import { write } from "./drafts.js";
 import { lostIdentities, meet, takeLostIdentities } from "./going-back.js";
-import { takeVerified, verifiedMarks } from "./keys.js";
+import { chatsWith, takeVerified, verifiedMarks } from "./keys.js";
 import { groupKeysForNewDevice, takeGroupKeys } from "./sender-keys.js";
 
 // What a backup keeps of the person's decisions. It has no keys of sessions or groups.
@@ -13,17 +14,23 @@ export async function forBackup(state) {
     const lists = groupKeysForNewDevice(state).filter(({ keys }) => keys.length === 0);
     const accepted = state.people.entries.flatMap(([name, { isAccepted }]) => (isAccepted ? name : [])).sort();
     const contents = [...verifiedMarks(state), ...lostIdentities(state), ...lists];
+    // Verified people have a warning of their own.
+    const identities = Object.fromEntries(accepted.flatMap((name) => {
+        const identity = state.contacts.get(name)?.chain.heads[1];
+        return identity && !state.people.get(name)?.verified ? [[name, toBase64(identity)]] : [];
+    }));
     const { knownCode } = state.self;
-    return { own: state.own, chain: await state.chain(state.user), contents, accepted, knownCode };
+    return { own: state.own, chain: await state.chain(state.user), contents, accepted, identities, knownCode };
 }
 
 /**
  * The recovery code has shown that this identity is genuine. The drafts leave once it has added this device.
  *
  * @param {State} state
- * @param {{ identity: Uint8Array, contents: Content[], accepted: string[], witnesses: string[] }} recovery
+ * @param {{ identity: Uint8Array, contents: Content[], accepted: string[], witnesses: string[],
+ *     renewed?: string[] }} recovery
  */
-export async function takeRecovery(state, { identity, contents, accepted, witnesses }) {
+export async function takeRecovery(state, { identity, contents, accepted, witnesses, renewed = [] }) {
     state.changeSelf({ recovered: identity });
     for (const name of accepted) state.people.change(name, { isAccepted: true });
     for (const content of contents) {
@@ -36,6 +43,9 @@ export async function takeRecovery(state, { identity, contents, accepted, witnes
     const lost = contents.flatMap((content) => (content.type === "lost identities" ? content.people : []));
     const latestFirst = new Map(lost.reverse().map((person) => [`${person.user} ${person.identity}`, person]));
     takeLostIdentities(state, [...latestFirst.values()].reverse());
+    for (const name of renewed) {
+        for (const chat of chatsWith(state, name)) state.tell(chat, name, { event: "newIdentity" });
+    }
     const beforeMs = BigInt(Math.round(state.nowMs + state.self.clockMs));
     for (const name of witnesses) write(state, name, { type: "latest request", beforeMs });
 }

@@ -13,6 +13,7 @@ import { goneKey, witnessKey } from "../history/witness.js";
 import { saveChoice, savedChoice } from "../languages/choice.js";
 import { t } from "../languages/text.js";
 import { keysOf, readCode, wrongCode } from "./code.js";
+import { followContacts } from "./contacts.js";
 import { changeChain, publishPrekey } from "./entries.js";
 import { deviceOf, merge, openHead, openHeadBy, parse } from "./format.js";
 import { bytesOfId } from "./saving.js";
@@ -58,7 +59,7 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
     if (!listed || !isSameDevice(listed, keys.own.keys)) throw wrongCode();
     const { backups, isDamaged } = await loadBackups(home, chain, [keys], selection);
 
-    const records = merge(backups.map((backup) => backup.records));
+    const { records, renewed } = await followContacts(home.api, backups, merge(backups.map((one) => one.records)));
     const contents = backups.flatMap((backup) => backup.contents).reverse().map((one) => readContent(fromBase64(one)));
     const apps = Object.assign({}, ...backups.map((backup) => backup.apps).reverse());
     const { chats = [], language, shows } = apps.browser ? parse(fromBase64(apps.browser)) : /** @type {any} */ ({});
@@ -80,7 +81,7 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
     // The operator may still repair a damaged backup, so it stays.
     await client.database.keepBackupState({ apps, absorbed: isDamaged ? [] : backups.map(({ device }) => device) });
     const accepted = backups.flatMap((backup) => backup.accepted);
-    await client.takeRecovery({ identity: chain.heads[1], contents, accepted, witnesses });
+    await client.takeRecovery({ identity: chain.heads[1], contents, accepted, witnesses, renewed });
     await client.knowCode(`${keys.own.device}`);
     await publishPrekey(home, keys);
     await changeChain(home, { added: own, signer: keys.own, removes: () => removesOthers });

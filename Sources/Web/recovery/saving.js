@@ -58,7 +58,7 @@ export const backupState = async (client) =>
  * @returns {Promise<void>}
  */
 export const backUp = ({ api, client }, checksFiles) => navigator.locks.request("roost backup", async () => {
-    const { own, chain, contents, accepted, knownCode } = await client.forBackup();
+    const { own, chain, contents, accepted, identities, knownCode } = await client.forBackup();
     const [device, keys] = [...chain.devices].find(([id]) => isRecoveryCode(id)) ?? [];
     if (!device || client.trust.standing !== "listed") return;
     if (knownCode !== `${device}`) throw new Refusal("CODE_UNCONFIRMED", "another device has made the code");
@@ -79,7 +79,7 @@ export const backUp = ({ api, client }, checksFiles) => navigator.locks.request(
     // A lifetime that was switched off outdates older backups.
     const lifetimes = tellLifetimes(chats.filter(({ lifetimeS, lifetimeAtMs }) => lifetimeS || lifetimeAtMs));
     const head = {
-        savedAtMs: 0, parts, accepted, apps: { ...before.apps, browser: await browserSettings(chats) },
+        savedAtMs: 0, parts, accepted, identities, apps: { ...before.apps, browser: await browserSettings(chats) },
         contents: [...contents, ...lifetimes].map((content) => toBase64(writeContent(content))),
     };
     const digest = toBase64(await sha256(utf8(JSON.stringify(head))));

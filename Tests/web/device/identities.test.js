@@ -2,7 +2,7 @@
 
 import { takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
 import { agreeToPerson, takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
-import { takeRecovery } from "../../../Sources/Web/device/recovery.js";
+import { forBackup, takeRecovery } from "../../../Sources/Web/device/recovery.js";
 import { compose, sealDrafts } from "../../../Sources/Web/device/sending.js";
 import { State } from "../../../Sources/Web/device/state.js";
 import { trustOf } from "../../../Sources/Web/device/trust.js";
@@ -10,6 +10,7 @@ import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { append, emptyChain, makeEntry } from "../../../Sources/Web/encryption/chain.js";
 import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
+import { followContacts } from "../../../Sources/Web/recovery/contacts.js";
 import { same, test } from "../suite.js";
 import { load } from "../vectors.js";
 
@@ -25,6 +26,24 @@ async function newIdentity() {
 /** @param {State} state @param {{ identity: Uint8Array, entry: Uint8Array }} shown */
 const answer = (state, { identity, entry }, releasedAtMs = 0) => takeFetchedKeys(state, "erin",
     { answer: { identity: toBase64(identity), length: 1, entries: [toBase64(entry)], releasedAtMs } });
+
+test("identities: a recovery warns of a new one, and believes no receipt of a blocked person", async () => {
+    const [lost, state, first] = [await newState(), await newState(), await newIdentity()];
+    compose(lost, "erin", { type: "text", text: "Hello" });
+    await answer(lost, first);
+    const follow = (/** @type {any} */ head) => followContacts(/** @type {any} */ ({
+        get: async () => ({ blocked: ["erin"] }),
+        post: async () => ({ keys: [{ user: "erin", identity: toBase64(first.identity) }] }),
+    }), [head], [{ chat: "erin", origin: ["1", "1", 1] }]);
+    const head = await forBackup(lost);
+    same(head.identities, { erin: toBase64(first.identity) });
+    const kept = await follow(head);
+    same([kept.renewed, !kept.records[0].origin, !kept.records[0].loss], [[], true, true]);
+    const { renewed, records } = await follow(await load("../released/records/backup-head"));
+    same(records[0].loss, { reason: "newIdentity", readers: ["erin"] });
+    await takeRecovery(state, { identity: new Uint8Array(32), contents: [], accepted: [], witnesses: [], renewed });
+    same(state.updates.flatMap(({ message }) => message?.content.event.event ?? []), ["newIdentity"]);
+});
 
 /** @type {Record<string, (state: State) => unknown>} */
 const meetings = {

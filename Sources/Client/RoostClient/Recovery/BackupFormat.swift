@@ -67,6 +67,8 @@ package enum BackupFormat {
         var accepted: [String]
         /// What only one kind of app understands, by its name. The others pass it on.
         var apps: [String: Data]
+        /// By user. Release 0.7 has saved none.
+        var identities: [String: Data]?
     }
 
     /// Cuts records into parts at places that depend on their ids, so a change leaves most parts as they are.

@@ -77,12 +77,12 @@ struct OpenedBackups {
     }
 
     /// Adds the records, and notes that this device's next backup replaces these.
-    func absorb(into history: History) throws {
+    func absorb(into history: History, _ contacts: ContactChanges) throws {
         var saved: BackupState = try history.value(BackupState.self, named: BackupState.name) ?? BackupState()
         // The operator may still repair a damaged backup, so it stays.
         (saved.absorbed, saved.digest) = (isDamaged ? [] : backups.map(\.device), nil)
         for backup in backups { saved.apps.merge(backup.head.apps) { newer, _ in newer } }
-        try records.forEach(BackupRecords(history).restore)
+        try records.map(contacts.applied).forEach(BackupRecords(history).restore)
         try history.setValue(saved, named: BackupState.name)
     }
 

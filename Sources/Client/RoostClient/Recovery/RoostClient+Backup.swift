@@ -130,7 +130,8 @@ extension RoostClient {
             try session.trustForBackup + read { try $0.lifetimes(where: "lifetime + lifetimeChangedAt > 0", []) }
         return BackupFormat.Head(
             savedAtMs: 0, parts: parts, contents: try contents.map { Data(try $0.json()) },
-            accepted: session.acceptedPeople.map(\.text), apps: apps)
+            accepted: session.acceptedPeople.map(\.text), apps: apps, identities: ContactChanges.identities(in: session)
+        )
     }
 
     /// Uploads the parts that are not `known`. Returns all parts, and the files of their messages.

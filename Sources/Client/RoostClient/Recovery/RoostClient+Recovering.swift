@@ -42,6 +42,8 @@ extension RoostClient {
         let keys: RecoveryKeys = try ownChain().keys(ofTypedCode: code)
         guard keys.isListed(in: try ownChain()) else { throw .wrongRecoveryCode }
         let opened: OpenedBackups = try await OpenedBackups(of: self, code: code, selection)
+        let heads: [BackupFormat.Head] = opened.backups.map(\.head)
+        let contacts: ContactChanges = try await ContactChanges.fetch(since: heads, by: self)
         let others = try await devices().filter {
             $0.isLinked && !$0.isCurrent && (removingOtherDevices || $0.addedAt == nil)
         }
@@ -50,8 +52,9 @@ extension RoostClient {
         try await publish(prekey: keys.prekey.published, ofCode: keys.own.device)
         try confirmRecoveryCode(keys.own.device.rawValue)
         try step { step in
-            try opened.absorb(into: step.history)
-            try restore(opened.backups.map(\.head), with: keys, in: step.history)
+            try opened.absorb(into: step.history, contacts)
+            try restore(heads, with: keys, in: step.history)
+            try contacts.warn(in: step.history, machine?.encryption)
         }
         try await wait(to: "publish this device's keys") { state == .ready }
         try step { step in

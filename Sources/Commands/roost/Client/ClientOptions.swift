@@ -93,6 +93,11 @@ struct ClientOptions: ParsableArguments {
         let user = directory.user
         for notice in try await client.notices() where notice.isAboutLogin {
             Output.warning("\(notice)")
+            if case .loggedOut = notice {
+                Output.warning(
+                    "If you did not expect that, somebody may have your account: run roost recovery use, or ask the"
+                        + " operators to take it back. A backup that a thief has removed lasts 14 days.")
+            }
             try await client.dismiss(notice)
         }
         let password = try Password.find(password, prompt: "Password of \(user): ")

@@ -102,6 +102,7 @@ extension UserCommand {
             commandName: "delete", abstract: "Delete an account for good.",
             discussion: """
                 Closes its connections and deletes its pending messages, contacts, e-mail address and mobile number. \
+                The name's chat backups go too, also the retired ones of a former holder. \
                 The name stays taken until `roost user release`. This cannot be undone.
                 """)
 

@@ -286,6 +286,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/recovery/code.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/recovery/contacts.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/recovery/entries.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/recovery/format.js"
