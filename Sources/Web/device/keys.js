@@ -157,7 +157,7 @@ function noteDevices(state, before, chain) {
 }
 
 /** @param {State} state @param {string} user */
-export const chatsWith = ({ groups }, user) => [user].concat(
+const chatsWith = ({ groups }, user) => [user].concat(
     groups.entries.flatMap(([name, { hasLeft, members }]) => (!hasLeft && members.members.includes(user) ? name : [])));
 
 /** @param {State} state @param {Chain} chain @param {any[]} published */
@@ -239,7 +239,7 @@ function takeIdentity(state, user, identity, isNewHolder = false) {
  * @param {string} user
  * @param {boolean} waits Whether the person must agree to it.
  */
-function tellOfIdentity(state, user, waits) {
+export function tellOfIdentity(state, user, waits) {
     const { isAccepted, hasGoneBack } = state.people.get(user) ?? {};
     for (const chat of chatsWith(state, user)) {
         state.tell(chat, user, { event: "newIdentity", ...(hasGoneBack && { hasGoneBack }) });

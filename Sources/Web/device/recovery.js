@@ -1,7 +1,7 @@
 import { toBase64 } from "../encryption/bytes.js";
 import { write } from "./drafts.js";
 import { lostIdentities, meet, takeLostIdentities } from "./going-back.js";
-import { chatsWith, takeVerified, verifiedMarks } from "./keys.js";
+import { takeVerified, tellOfIdentity, verifiedMarks } from "./keys.js";
 import { groupKeysForNewDevice, takeGroupKeys } from "./sender-keys.js";
 
 // What a backup keeps of the person's decisions. It has no keys of sessions or groups.
@@ -43,9 +43,7 @@ export async function takeRecovery(state, { identity, contents, accepted, witnes
     const lost = contents.flatMap((content) => (content.type === "lost identities" ? content.people : []));
     const latestFirst = new Map(lost.reverse().map((person) => [`${person.user} ${person.identity}`, person]));
     takeLostIdentities(state, [...latestFirst.values()].reverse());
-    for (const name of renewed) {
-        for (const chat of chatsWith(state, name)) state.tell(chat, name, { event: "newIdentity" });
-    }
+    for (const name of renewed) tellOfIdentity(state, name, false);
     const beforeMs = BigInt(Math.round(state.nowMs + state.self.clockMs));
     for (const name of witnesses) write(state, name, { type: "latest request", beforeMs });
 }

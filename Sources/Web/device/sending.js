@@ -29,7 +29,7 @@ const continuesMessage = ({ type, about }) => about && type !== "deletion";
  * @param {State} state
  * @param {string} to
  * @param {Content} content
- * @param {(number | undefined)[]} [times] Of the conversation's first and last entry, and of the one in `about`.
+ * @param {(number | undefined)[]} times Of the conversation's first and last entry, and of the one in `about`.
  */
 export function compose(state, to, content, [firstMs, lastMs = 0, aboutMs = 0] = []) {
     const atMs = state.nowMs + state.self.clockMs;

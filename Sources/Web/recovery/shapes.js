@@ -41,4 +41,4 @@ export const checkPart = checking(
 export const checkHead = checking(objectOf({
     savedAtMs: isTime, parts: listOf(objectOf({ id: isText })), contents: listOf(isBytes), accepted: listOf(isText),
     apps: objectOf({}, { browser: jsonOf(objectOf({}, { chats: listOf(objectOf({ name: isText })) })) }),
-}));
+}, { identities: (all) => Object.values(all).every(isBytes) }));

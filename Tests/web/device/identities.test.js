@@ -11,6 +11,7 @@ import { append, emptyChain, makeEntry } from "../../../Sources/Web/encryption/c
 import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
 import { followContacts } from "../../../Sources/Web/recovery/contacts.js";
+import { checkHead } from "../../../Sources/Web/recovery/shapes.js";
 import { same, test } from "../suite.js";
 import { load } from "../vectors.js";
 
@@ -39,10 +40,10 @@ test("identities: a recovery warns of a new one, and believes no receipt of a bl
     same(head.identities, { erin: toBase64(first.identity) });
     const kept = await follow(head);
     same([kept.renewed, !kept.records[0].origin, !kept.records[0].loss], [[], true, true]);
-    const { renewed, records } = await follow(await load("../released/records/backup-head"));
+    const { renewed, records } = await follow(checkHead(await load("../released/records/backup-head")));
     same(records[0].loss, { reason: "newIdentity", readers: ["erin"] });
     await takeRecovery(state, { identity: new Uint8Array(32), contents: [], accepted: [], witnesses: [], renewed });
-    same(state.updates.flatMap(({ message }) => message?.content.event.event ?? []), ["newIdentity"]);
+    same(state.updates.flatMap((/** @type {any} */ { message }) => message?.content.event.event ?? []), ["newIdentity"]);
 });
 
 /** @type {Record<string, (state: State) => unknown>} */

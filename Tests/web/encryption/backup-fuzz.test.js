@@ -53,7 +53,7 @@ test("a fuzzed head of a backup is refused, or has all that a recovery reads", (
     const parts = [{ id: "0a", key: "AQ==" }];
     const seed = { savedAtMs: 1, parts, contents: ["e30="], accepted: ["bob"], apps: { browser } };
     for (const head of taken(seed, checkHead)) {
-        const { chats = [] } = head.apps.browser ? parse(fromBase64(head.apps.browser)) : {};
+        const { chats = [] } = head.apps.browser ? parse(fromBase64(head.apps.browser)) : /** @type {any} */ ({});
         const texts = head.accepted.concat(head.parts.map(({ id }) => id), savedChats(chats).map(({ name }) => name));
         holds(texts.every((text) => typeof text === "string"), JSON.stringify(head));
         holds(new Date(head.savedAtMs).toJSON(), `${head.savedAtMs} is a time`);

@@ -17,8 +17,8 @@ enum CatchUp {
         while !Task.isCancelled {
             do throws(RoostClient.Failure) {
                 try await client.repairGroups()
-                _ = try await client.groups()
                 try await fetchBlocks(client)
+                _ = try await client.groups()
                 return try await fetchUnreadCounts(client)
             } catch {
                 _ = await RoostClient.sleep(.seconds(10))

@@ -61,7 +61,8 @@ struct ContactChanges: Sendable {
     func warn(in history: History, _ session: EncryptedSession?) throws {
         for user in renewed {
             let groups: [Address] = session?.groups(with: user) ?? []
-            try history.receiveNewIdentity(of: user.text, groups: groups.map(\.text), mayWrite: false)
+            let mayWrite: Bool = session?.isBlocked(user) == false
+            try history.receiveNewIdentity(of: user.text, groups: groups.map(\.text), mayWrite: mayWrite)
             try history.tell(.newIdentity(user: user.text, needsTrust: false))
         }
     }
