@@ -164,6 +164,12 @@ def test_a_recovery_notices_a_contacts_new_identity(scene, is_blocked):
     bob.see("/add-device")
     bob.enter("/new-identity", PASSWORD)
     bob.see("waiting for this message")
+    if not is_blocked:
+        # The phone takes Bob's report, and saves no more.
+        scene.execute("ada-phone", "DELETE FROM setting WHERE name IN ('knownCode', 'backup')")
+        phone = Terminal(scene, "ada-phone")
+        phone.has("bob", "Early", "not delivered")
+        phone.leave()
     scene.script("new", "use", "--remove-others", typed=scene.code)
     ada = Terminal(scene, "ada-new")
     ada.has("bob", "(bob has a new identity)")

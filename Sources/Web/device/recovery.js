@@ -14,10 +14,9 @@ export async function forBackup(state) {
     const lists = groupKeysForNewDevice(state).filter(({ keys }) => keys.length === 0);
     const accepted = state.people.entries.flatMap(([name, { isAccepted }]) => (isAccepted ? name : [])).sort();
     const contents = [...verifiedMarks(state), ...lostIdentities(state), ...lists];
-    // Verified people have a warning of their own.
     const identities = Object.fromEntries(accepted.flatMap((name) => {
         const identity = state.contacts.get(name)?.chain.heads[1];
-        return identity && !state.people.get(name)?.verified ? [[name, toBase64(identity)]] : [];
+        return identity ? [[name, toBase64(identity)]] : [];
     }));
     const { knownCode } = state.self;
     return { own: state.own, chain: await state.chain(state.user), contents, accepted, identities, knownCode };
@@ -43,7 +42,8 @@ export async function takeRecovery(state, { identity, contents, accepted, witnes
     const lost = contents.flatMap((content) => (content.type === "lost identities" ? content.people : []));
     const latestFirst = new Map(lost.reverse().map((person) => [`${person.user} ${person.identity}`, person]));
     takeLostIdentities(state, [...latestFirst.values()].reverse());
-    for (const name of renewed) tellOfIdentity(state, name, false);
+    // Verified people have a warning of their own.
+    for (const name of renewed) if (!state.people.get(name)?.verified) tellOfIdentity(state, name, false);
     const beforeMs = BigInt(Math.round(state.nowMs + state.self.clockMs));
     for (const name of witnesses) write(state, name, { type: "latest request", beforeMs });
 }

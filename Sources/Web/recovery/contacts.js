@@ -26,13 +26,15 @@ export async function followContacts(api, heads, saved) {
         open.splice(0, keys.length || 1);
     }
     const { blocked } = await api.get("blocks");
-    // A block drops the reports that correct a receipt. So no receipt counts for a message that had one tick.
+    // The lost device may have taken the report that corrects a receipt, and a block drops it. So no receipt counts for
+    // a message with one tick if its reader is blocked or renewed, or is a group: its members are not compared.
+    const doubted = new Set([...blocked, ...renewed]);
     const records = saved.map((record) => {
-        const { chat = "", origin, mark } = record;
-        if (!origin || mark || !blocked.includes(chat)) return record;
+        const { chat = "", origin, received, mark } = record;
+        if (!(origin || received) || mark || !(doubted.has(chat) || chat.startsWith("~"))) return record;
         /** @type {Saved["loss"]} */
         const loss = renewed.includes(chat) ? { reason: "newIdentity", readers: [chat] } : undefined;
-        return { ...record, origin: undefined, loss: record.loss ?? loss };
+        return { ...record, origin: undefined, received: undefined, loss: record.loss ?? loss };
     });
     return { records, renewed };
 }

@@ -35,11 +35,11 @@ test("identities: a recovery warns of a new one, and believes no receipt of a bl
     const follow = (/** @type {any} */ head) => followContacts(/** @type {any} */ ({
         get: async () => ({ blocked: ["erin"] }),
         post: async () => ({ keys: [{ user: "erin", identity: toBase64(first.identity) }] }),
-    }), [head], [{ chat: "erin", origin: ["1", "1", 1] }]);
+    }), [head], ["erin", "~hens", "finn"].map((chat) => ({ chat, origin: ["1", "1", 1] })));
     const head = await forBackup(lost);
     same(head.identities, { erin: toBase64(first.identity) });
     const kept = await follow(head);
-    same([kept.renewed, !kept.records[0].origin, !kept.records[0].loss], [[], true, true]);
+    same([kept.renewed, kept.records.map(({ origin, loss }) => !!(origin || loss))], [[], [false, false, true]]);
     const { renewed, records } = await follow(checkHead(await load("../released/records/backup-head")));
     same(records[0].loss, { reason: "newIdentity", readers: ["erin"] });
     await takeRecovery(state, { identity: new Uint8Array(32), contents: [], accepted: [], witnesses: [], renewed });

@@ -16,13 +16,13 @@ struct ContactChanges: Sendable {
     private static let askedMax: Int = 200
 
     private let blocked: Set<String>
-    /// Those with an identity that no backup knows.
+    /// Those with an identity that no backup knows. A name's new holder has a warning of its own.
     private let renewed: [UserName]
 
-    /// What a backup keeps for this. Verified people have a warning of their own, and so has a name's new holder.
+    /// What a backup keeps for this.
     static func identities(in session: EncryptedSession) -> [String: Data] {
         var all: [String: Data] = [:]
-        for user in session.acceptedPeople where !session.isVerified(user) {
+        for user in session.acceptedPeople {
             all[user.text] = session.keys[user].chain.identity.map { Data($0) }
         }
         return all
@@ -45,24 +45,24 @@ struct ContactChanges: Sendable {
         return ContactChanges(blocked: Set(try await client.blockedUsers()), renewed: renewed)
     }
 
-    /// A block drops the reports that correct a receipt. So no receipt counts for a message that had one tick.
+    /// The lost device may have taken the report that corrects a receipt, and a block drops it. So no receipt counts
+    /// for a message with one tick if its reader is blocked or renewed, or is a group: its members are not compared.
     func applied(to record: BackupFormat.Record) -> BackupFormat.Record {
-        guard let chat = record.chat, blocked.contains(chat), record.origin != nil, record.mark == nil else {
+        guard let chat = record.chat, record.origin != nil || record.received != nil, record.mark == nil else {
             return record
         }
         var next: BackupFormat.Record = record
-        next.origin = nil
-        if renewed.contains(where: { $0.text == chat }) {
-            next.loss = record.loss ?? RoostClient.Message.Loss(reason: .newIdentity, readers: [chat])
-        }
+        let isRenewed: Bool = renewed.contains { $0.text == chat }
+        if isRenewed || blocked.contains(chat) || chat.hasPrefix("~") { (next.origin, next.received) = (nil, nil) }
+        if isRenewed { next.loss = record.loss ?? RoostClient.Message.Loss(reason: .newIdentity, readers: [chat]) }
         return next
     }
 
+    /// Verified people have a warning of their own.
     func warn(in history: History, _ session: EncryptedSession?) throws {
-        for user in renewed {
+        for user in renewed where session?.isVerified(user) == false && session?.isBlocked(user) == false {
             let groups: [Address] = session?.groups(with: user) ?? []
-            let mayWrite: Bool = session?.isBlocked(user) == false
-            try history.receiveNewIdentity(of: user.text, groups: groups.map(\.text), mayWrite: mayWrite)
+            try history.receiveNewIdentity(of: user.text, groups: groups.map(\.text), mayWrite: true)
             try history.tell(.newIdentity(user: user.text, needsTrust: false))
         }
     }
