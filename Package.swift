@@ -340,9 +340,7 @@ let package = Package(
         tests("Protocol/RoostTypingTests", ["RoostCore", "RoostTyping", "RoostConnection"]),
         tests("Protocol/RoostFilesTests", ["RoostCore", "RoostFiles"]),
         tests("Protocol/RoostFrameCodecTests", ["RoostCore", "RoostFrames", "RoostFrameCodec", "RoostTestSize"]),
-        tests(
-            "Client/RoostClientTests",
-            ["RoostCore", "RoostEncryption", "RoostConnection", "RoostClient", "RoostFuzzing", "RoostTestSize"]),
+        tests("Client/RoostClientTests", ["RoostCore", "RoostEncryption", "RoostConnection", "RoostClient"]),
         tests(
             "Client/RoostConnectionTests",
             [

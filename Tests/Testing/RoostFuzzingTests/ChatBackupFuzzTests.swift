@@ -35,10 +35,14 @@ struct ChatBackupFuzzTests {
                 let json = variant(round * 1001 + index, of: seeds[index])
                 do { return try JSONDecoder().decode([BackupFormat.Record].self, from: json) } catch { return [] }
             }
-            let history = try TestHistory()
-            try history.run { try BackupFormat.merge(parts).forEach(BackupRecords($0).restore) }
-            _ = try history.texts()
-            saved += try history.run { try BackupRecords($0).page(after: 0).count + BackupRecords($0).gone().count }
+            let directory = FileManager.default.temporaryDirectory.appending(path: "roost-fuzz-\(UUID().uuidString)")
+            saved += try Store(directory: directory).transaction(user: "alice", now: 1_700_000_000_000) { history in
+                let backup = BackupRecords(history)
+                try BackupFormat.merge(parts).forEach(backup.restore)
+                _ = try history.messages(in: nil).map(\.text)
+                return try backup.page(after: 0).count + backup.gone().count
+            }
+            try FileManager.default.removeItem(at: directory)
         }
         #expect(saved > 0)
     }
