@@ -85,6 +85,9 @@ package final class GroupOrderCheck: Checker {
         -> Bool
     {
         let name = people[person].name
+        // The notice for a lagging device, if its owners have dropped the last places of the stream.
+        let missedUpTo: StreamNumber = people[person].missed[message.key] ?? 0
+        if message.content == .expired, message.lostFrom > 0, message.number <= missedUpTo { return true }
         guard let item = groupItem(message, group: group) else {
             return reject(.delivery, "\(name) got \(message.number) of group \(group), which was never written")
         }
