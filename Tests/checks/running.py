@@ -57,8 +57,8 @@ def swift_tests(request, scope, program=SWIFT_TESTS):
     report = request.getfixturevalue("tmp_path") / "report.xml"
     filters = request.getfixturevalue("plan")["filters"]
     pattern = f"^(?={scope})" + (f".*(?:{'|'.join(filters)})" if filters else "")
-    # All tests would start at once. In a draft on a busy machine, they then wait for a thread beyond their deadlines.
-    width = {"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH": "8"} if build.IS_DRAFT else {}
+    # All tests would start at once. On a busy machine, they then wait for a thread beyond their deadlines.
+    width = {"SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH": "8"}
     result = outcome(
         [program, "--testing-library", "swift-testing", "--xunit-output", report, "--filter", pattern],
         env={**width, **os.environ})

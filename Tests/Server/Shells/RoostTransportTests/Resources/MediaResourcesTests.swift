@@ -265,7 +265,8 @@ import Testing
             let ada = try await server.register("ada")
             let upload = try await begin(server, token: ada)
             var configuration = ClientPortConfiguration.patient
-            configuration.stallDeadline = .milliseconds(300)
+            // The request must get a thread within this time.
+            configuration.stallDeadline = .seconds(5)
             // A second server has the short deadline, so that it applies to no other request.
             try await TestServer.run(configuration, sibling: server) { strict in
                 let fields = part(at: 0).map { "\($0.key): \($0.value)\r\n" }.joined()
@@ -274,7 +275,7 @@ import Testing
                     "PATCH \(upload) HTTP/1.1\r\nAuthorization: Bearer \(ada)\r\nContent-Length: 400\r\n"
                         + "\(fields)\r\n012345")
                 #expect(await client.waits { $0.isClosed })
-                #expect(start.duration(to: .now) >= .milliseconds(300))
+                #expect(start.duration(to: .now) >= .seconds(5))
                 #expect(client.text.contains("REQUEST_TIMEOUT"), "\(client.text)")
                 #expect(await eventually { server.media.with { $0[0].uploads.values.first?.bytes.count } == 6 })
             }
