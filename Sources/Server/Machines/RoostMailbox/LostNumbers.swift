@@ -64,11 +64,14 @@ extension InboundStream {
         return gaps
     }
 
+    /// Whether none of these numbers is here, or was.
+    public func lacksAll(of run: LostNumbers) -> Bool {
+        run.from > goneUpTo && position(of: run.from) == position(of: run.upTo.next)
+    }
+
     /// Whether later messages wait for these numbers, none of which is here, and not all of which are lost.
     public func hasOpenGap(_ run: LostNumbers) -> Bool {
-        let place = position(of: run.from)
-        return run.from > goneUpTo && place < pending.count && pending[place].number > run.upTo
-            && lastLost(after: run.from.previous) < run.upTo
+        lacksAll(of: run) && pending.last?.number ?? 0 > run.upTo && lastLost(after: run.from.previous) < run.upTo
     }
 
     /// The last of the lost numbers directly after this one; the number itself if there are none.

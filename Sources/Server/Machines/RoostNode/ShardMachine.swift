@@ -257,6 +257,7 @@ public struct ShardMachine: Sendable {
     /// Without it, a node counts as one of this release.
     public mutating func nodeOffered(_ capabilities: [String], by peer: NodeID) {
         gateway.nodeOffered(capabilities, by: peer)
+        handoff.note(peer, takesPromises: capabilities.contains(PeerCapability.gaps.rawValue))
     }
 
     /// Handles a restored link to a node. Messages sent before may be lost.

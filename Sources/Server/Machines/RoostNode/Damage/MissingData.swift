@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostServerCore
 
 /// What a replica had in the damaged parts of its log, until it is back or given up.
@@ -30,6 +31,19 @@ package struct MissingData: Sendable {
 
         /// Whether the replica cannot name each message that it has lost.
         var isBlind: Bool { hasLostHeads || !accounts.isEmpty }
+
+        /// These messages, with neighbours joined.
+        func gaps(where isIncluded: (Message) -> Bool) -> [Gap] {
+            messages.filter(isIncluded).reduce(into: []) { (gaps: inout [Gap], message: Message) in
+                var from: StreamNumber = message.number
+                if let last = gaps.last, last.user == message.user, last.key == message.key, last.upTo.next == from {
+                    from = gaps.removeLast().from
+                }
+                if let gap = Gap(user: message.user, key: message.key, from: from, upTo: message.number) {
+                    gaps.append(gap)
+                }
+            }
+        }
     }
 
     /// Long enough for the owners to compare their copies.

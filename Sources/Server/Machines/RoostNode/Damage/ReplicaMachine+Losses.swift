@@ -22,6 +22,11 @@ extension ReplicaMachine {
         record(loss, with: records, of: slot, into: &actions)
     }
 
+    /// What ``giveUpMissing(of:hasReadAll:into:)`` would give up in a slot of several owners.
+    func gapsToGiveUp(in slot: Slot, hasReadAll: Bool) -> [Gap] {
+        !hasReadAll || missing[slot].isDamagedElsewhere ? missing[slot].gaps(where: accounts.lacks) : []
+    }
+
     /// Gives up what a repair has not brought back. It must come before the record that ends the repair. Returns
     /// `false`, and changes nothing, while the ring has yet to tell of a loss of unknown records.
     ///
@@ -93,7 +98,10 @@ extension ReplicaMachine {
         let gap = request.gap
         let isOpen: Bool = accounts.isOpen(gap)
         guard request.isFinal else {
-            return actions.reply(isOpen && gaps.promise(gap) ? .confirmed : .behind, token: request.token, to: gateway)
+            // A repair also knows of messages at the end of a stream.
+            let isMissing: Bool = request.token.part == .restorer ? accounts.lacksAll(of: gap) : isOpen
+            let isPromised: Bool = isMissing && gaps.promise(gap, now: accounts.cache.time)
+            return actions.reply(isPromised ? .confirmed : .behind, token: request.token, to: gateway)
         }
         gaps.endPromise(gap)
         guard isOpen, let index = accounts.index(of: gap.user),

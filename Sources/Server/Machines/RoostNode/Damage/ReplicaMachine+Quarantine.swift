@@ -65,7 +65,7 @@ extension ReplicaMachine {
         let canEndFirst: Bool = !isBlind(slot) && acceptsCopies && ring?.owners(of: slot).currentCount != 1
         if token.isOfBlindOwner, canEndFirst { return false }
         switch request.kind {
-        case .pull, .pullChanges, .fetch:
+        case .pull, .pullChanges, .fetch, .closeGap:
             // The asker learns of this damage before it gets the answer, so whoever ends first knows of both.
             let notice: GatewayToken = GatewayToken.shard(0).restoring(isBlind: !canEndFirst)
             actions.append(

@@ -11,8 +11,8 @@ package struct GapWatch: Sendable {
 
     /// When each gap was first seen.
     private var seenAt: [Gap: Instant] = [:]
-    /// The gaps whose numbers this owner refuses.
-    private var promised: Set<Gap> = []
+    /// The gaps whose numbers this owner refuses, and since when.
+    private var promised: [Gap: Instant] = [:]
     /// The gaps that have waited long enough.
     private var overdue: [Gap] = []
     private var sweep = Sweep(portion: 1024)
@@ -26,7 +26,11 @@ package struct GapWatch: Sendable {
     /// Looks for gaps in the next portion of the mailboxes, notes those that are overdue, and returns its size.
     package mutating func look(at accounts: AccountTable, now: Instant) -> Int {
         let isOpen: (Gap) -> Bool = { accounts.isOpen($0) }
-        promised = promised.filter(isOpen)
+        promised = promised.filter { gap, since in
+            isOpen(gap)
+                || now.since(since) < accounts.limits.gapPatience && accounts.lacksAll(of: gap)
+                    && accounts.stream(gap.key, of: gap.user)?.isLost(gap.upTo) != true
+        }
         seenAt = seenAt.filter { isOpen($0.key) }
         let users: [Address] = sweep.take(from: accounts.allAddresses, now: now)
         for user in users {
@@ -48,21 +52,25 @@ package struct GapWatch: Sendable {
     /// Whether this owner has promised to refuse a number.
     mutating func refuses(_ number: StreamNumber, of batch: ReplicaRequest.Replicate) -> Bool {
         guard !promised.isEmpty else { return false }
-        return promised.contains { gap in
+        return promised.keys.contains { gap in
             gap.key == batch.key && gap.from <= number && number <= gap.upTo && gap.user == batch.recipient
         }
     }
 
     /// Promises to refuse the numbers of a gap. Returns false if there is no room.
-    mutating func promise(_ gap: Gap) -> Bool {
-        if promised.count < GapWatch.countMax { promised.insert(gap) }
-        return promised.contains(gap)
+    mutating func promise(_ gap: Gap, now: Instant) -> Bool {
+        if promised.count < GapWatch.countMax { promised[gap] = now }
+        return promised[gap] != nil
     }
 
-    mutating func endPromise(_ gap: Gap) { promised.remove(gap) }
+    mutating func endPromise(_ gap: Gap) { promised[gap] = nil }
 }
 
 extension AccountTable {
+    func lacksAll(of gap: Gap) -> Bool {
+        stream(gap.key, of: gap.user)?.lacksAll(of: LostNumbers(from: gap.from, upTo: gap.upTo)) != false
+    }
+
     func isOpen(_ gap: Gap) -> Bool {
         stream(gap.key, of: gap.user)?.hasOpenGap(LostNumbers(from: gap.from, upTo: gap.upTo)) == true
     }

@@ -34,6 +34,7 @@ struct SlotCopier: Sendable {
     private var allowanceAt = Instant.zero
     private var silences: [NodeID: Silence] = [:]
     private var brokenLinks: Set<NodeID> = []
+    private var withoutPromises: Set<NodeID> = []
     /// Bytes received in slot copies since the start.
     private(set) var bytesCopied = 0
 
@@ -73,6 +74,10 @@ struct SlotCopier: Sendable {
 
     mutating func cancel(_ slot: Slot) { merges.removeValue(forKey: slot) }
 
+    mutating func note(_ peer: NodeID, takesPromises: Bool) {
+        if takesPromises { withoutPromises.remove(peer) } else { withoutPromises.insert(peer) }
+    }
+
     mutating func reachable(_ peer: NodeID) {
         brokenLinks.remove(peer)
         heard(from: peer)
@@ -99,7 +104,7 @@ struct SlotCopier: Sendable {
         }
     }
 
-    /// Handles a source's answer: a page of its copy, message bodies, or another version of the slot.
+    /// Handles a source's answer: a page of its copy, message bodies, a promise, or another version of the slot.
     mutating func replied(
         _ reply: GatewayReply, from peer: NodeID, replica: inout ReplicaMachine, now: Instant,
         into actions: inout [ShardAction]
@@ -129,6 +134,9 @@ struct SlotCopier: Sendable {
             }
             guard !answer.isDamaged else { return merges.values[index].turnToNextSource(at: now + SlotCopier.timeout) }
             merges.values[index].read(answer.messages)
+        case .confirmed, .behind:
+            merges.values[index].notePromise(isGiven: reply.kind == .confirmed, now: now)
+            return resume(at: index, replica: &replica, now: now, into: &actions)
         case .stale:
             return merges.values[index].turnToNextSource(at: now + SlotCopier.stalePause)
         default:
@@ -196,10 +204,16 @@ struct SlotCopier: Sendable {
         merge.skip { silences[$0]?.isGone == true }
         guard merge.needed > 0 else {
             guard !replica.isLoggingCopies(of: merge.slot) else { return merge.step = .logging }
-            guard
-                merge.purpose != .restore
-                    || replica.giveUpMissing(of: merge.slot, hasReadAll: !merge.hasSkippedSource, into: &actions)
-            else { return merge.step = .waiting(until: now) }
+            if merge.purpose == .restore {
+                let (slot, hasReadAll): (Slot, Bool) = (merge.slot, !merge.hasSkippedSource)
+                merge.step = .waiting(until: now)
+                merge.secure(
+                    replica.gapsToGiveUp(in: slot, hasReadAll: hasReadAll), except: withoutPromises,
+                    readsAgainAt: now + SlotCopier.timeout)
+                guard merge.needed == 0, replica.giveUpMissing(of: slot, hasReadAll: hasReadAll, into: &actions) else {
+                    return
+                }
+            }
             merge.step = .ending
             return replica.endMerge(of: merge.slot, version: merge.version, into: &actions)
         }

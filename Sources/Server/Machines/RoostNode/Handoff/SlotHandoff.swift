@@ -179,6 +179,8 @@ struct SlotHandoff: Sendable {
         compareAll(with: peer, replica: &replica, now: now)
     }
 
+    mutating func note(_ peer: NodeID, takesPromises: Bool) { copier.note(peer, takesPromises: takesPromises) }
+
     mutating func unreachable(_ peer: NodeID) { copier.unreachable(peer) }
 
     /// Compares this shard's slots with one node, or with all owners. Empty slots are left to the owners that hold
@@ -223,7 +225,7 @@ struct SlotHandoff: Sendable {
         switch reply.kind {
         case .compared(let slot, let isEqual):
             if !isEqual { repair(slot, from: peer, now: now) }
-        case .confirmed:
+        case .confirmed where reply.token.part != .restorer:
             guard let ring, let slot = obsolete.confirmed(reply.token, by: peer, in: ring) else { return }
             if replica.hasMovingBundles(in: slot) { obsolete.add(slot) } else { replica.drop(slot, into: &actions) }
         default:

@@ -25,6 +25,9 @@ struct SlotMerge: Sendable {
         case ending
     }
 
+    /// An owner of release 0.7, or one without room, refuses a promise each time.
+    private static let promiseRoundsMax: Int = 2
+
     let slot: Slot
     let version: SlotVersion
     let purpose: Purpose
@@ -44,6 +47,10 @@ struct SlotMerge: Sendable {
     private(set) var runs: [MissingRun] = []
     /// Where the next page begins; `nil` after the last one.
     private var next: CopyCursor?
+    private var finished: [NodeID] = []
+    /// While a repair asks for promises instead of pages: the gaps, and how many the first source has answered.
+    private var promising: (gaps: [Gap], answered: Int, refusers: [NodeID])?
+    private var promiseRoundsLeft: Int = SlotMerge.promiseRoundsMax
 
     init(slot: Slot, version: SlotVersion, purpose: Purpose, sources: [NodeID], needed: Int) {
         self.slot = slot
@@ -58,8 +65,13 @@ struct SlotMerge: Sendable {
         if case .asking(let token, _) = step { token } else { nil }
     }
 
-    /// The next request: for missing bodies, or else for the next page.
+    /// The next request: for a promise, for missing bodies, or else for the next page.
     mutating func request(to source: NodeID, token: GatewayToken, replica: inout ReplicaMachine) -> ReplicaRequest {
+        if let promising {
+            let close: ReplicaRequest.CloseGap = .init(
+                token: token, gap: promising.gaps[promising.answered], isFinal: false)
+            return ReplicaRequest(slot: slot, version: version, kind: .closeGap(close))
+        }
         if isByChanges != replica.usesBundles { (isByChanges, cursors, runs) = (replica.usesBundles, [:], []) }
         if isByChanges, runs.isEmpty {
             let pull = replica.excerpt(of: slot, after: cursors[source]).pull(after: cursors[source], token: token)
@@ -90,8 +102,46 @@ struct SlotMerge: Sendable {
         step = .waiting(until: now)
         guard runs.isEmpty else { return }
         guard next == nil else { return cursors[sources[0]] = next }
-        sources.removeFirst()
+        finishSource()
+    }
+
+    private mutating func finishSource() {
+        finished.append(sources.removeFirst())
         needed -= 1
+        leaveSource()
+    }
+
+    private mutating func leaveSource() {
+        runs = []
+        promising?.answered = 0
+    }
+
+    /// Call it when no source is needed. A sender may repeat a missing message after the sources were read, and get
+    /// `sent`. So they must promise to refuse what the repair gives up. One that refuses to promise is read again.
+    mutating func secure(_ gaps: @autoclosure () -> [Gap], except older: Set<NodeID>, readsAgainAt time: Instant) {
+        if let refusers = promising.take()?.refusers {
+            guard !refusers.isEmpty else { return promiseRoundsLeft = 0 }
+            (cursors, step) = ([:], .waiting(until: time))
+            return visit(finished.filter(refusers.contains))
+        }
+        guard promiseRoundsLeft > 0, !older.isSuperset(of: finished), case let gaps = gaps(), !gaps.isEmpty else {
+            return
+        }
+        (promising, promiseRoundsLeft) = ((gaps, 0, []), promiseRoundsLeft - 1)
+        visit(finished.filter { !older.contains($0) })
+    }
+
+    private mutating func visit(_ nodes: [NodeID]) {
+        finished.removeAll(where: nodes.contains)
+        (sources, needed) = (nodes, nodes.count)
+    }
+
+    mutating func notePromise(isGiven: Bool, now: Instant) {
+        guard let known = promising else { return }
+        step = .waiting(until: now)
+        if !isGiven, !known.refusers.contains(sources[0]) { promising?.refusers.append(sources[0]) }
+        promising?.answered += 1
+        if known.answered + 1 == known.gaps.count { finishSource() }
     }
 
     /// Goes on without the leaving nodes that are gone.
@@ -99,7 +149,7 @@ struct SlotMerge: Sendable {
         for source in leaving where isGone(source) {
             guard let place = sources.firstIndex(of: source) else { continue }
             sources.remove(at: place)
-            if place == 0 { runs = [] }
+            if place == 0 { leaveSource() }
             (needed, hasSkippedSource) = (min(needed, sources.count), true)
         }
     }
@@ -107,7 +157,7 @@ struct SlotMerge: Sendable {
     /// Switches to the next source, because this one does not answer or cannot read its data.
     mutating func turnToNextSource(at time: Instant) {
         if sources.count > 1 { sources.append(sources.removeFirst()) }
-        runs = []
+        leaveSource()
         step = .waiting(until: time)
     }
 }
