@@ -36,14 +36,12 @@ extension Mailbox {
     func hasRoom(forGroupMessageOf author: Address, on key: StreamKey, limits: MailboxLimits) -> Bool {
         if groups.total.isBelow(limits.groupAuthor) { return true }
         guard groups.volume(of: author).isBelow(limits.groupAuthor) else { return false }
-        guard groups.total.isBelow(limits.groups) else {
-            // Events count for strangers and are never left out. They must not take the part that contacts keep.
-            let ofContacts = groups.total - groups.strangers
-            return !isStranger(author) && ofContacts.isBelow(limits.groups - limits.groupStrangers)
-        }
-        guard !groups.strangers.isBelow(limits.strangersGroups), isStranger(author) else { return true }
+        // Events are never left out, so they must take no room from messages.
+        guard (groups.total - groups.events).isBelow(limits.groups) else { return false }
+        let strangers: Volume = groups.strangers - groups.events
+        guard !strangers.isBelow(limits.strangersGroups), isStranger(author) else { return true }
         // Anybody can add the person to a group. To read it shows that the person wants it.
-        return streams[key]?.mark(of: .person) ?? 0 > 0 && groups.strangers.isBelow(limits.groupStrangers)
+        return streams[key]?.mark(of: .person) ?? 0 > 0 && strangers.isBelow(limits.groupStrangers)
     }
 
     /// Whether the user has had no contact with a sender so far. For a group's mailbox nobody is a stranger.

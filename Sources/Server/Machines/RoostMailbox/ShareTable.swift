@@ -21,6 +21,8 @@ struct ShareTable: Sendable {
     private(set) var total = Volume()
     /// The sum of all strangers' shares.
     private(set) var strangers = Volume()
+    /// The part of ``strangers`` whose authors are groups.
+    private(set) var events: Volume = Volume()
     private var shares: [Share] = []
     /// The index of each author with messages; empty while there are few shares.
     private var places: [Address: UInt16] = [:]
@@ -77,7 +79,9 @@ struct ShareTable: Sendable {
     private mutating func change(_ place: Int, by volume: Volume) {
         shares[place].volume += volume
         total += volume
-        if shares[place].isStranger { strangers += volume }
+        guard shares[place].isStranger else { return }
+        strangers += volume
+        if shares[place].author.isGroup { events += volume }
     }
 
     private mutating func setStranger(_ isStranger: Bool, at place: Int) {

@@ -75,7 +75,7 @@ import Testing
         #expect(backlog(of: group) == [.plain, .plain])
     }
 
-    @Test mutating func `the events of a stranger's group leave room for the messages of a contact`() throws {
+    @Test mutating func `the events of a group take no room from messages`() throws {
         let stranger = try cluster.createUser("stranger", devices: [3])
         let noisy = try cluster.createGroup(8, of: [stranger, bob])
         for id in 2...20 as ClosedRange<UInt64> {
@@ -85,6 +85,10 @@ import Testing
         }
         write(1...2, to: group, from: author)
         #expect(backlog(of: group) == [.plain, .plain])
+        let club = try cluster.createGroup(9, of: [stranger, bob])
+        let client = cluster.connect(stranger, 3)
+        write(1...1, to: club, from: client)
+        #expect(backlog(of: club) == [.plain])
     }
 
     @Test mutating func `strangers' groups leave room for strangers in a group that the person reads`() throws {
