@@ -5,24 +5,6 @@ import RoostCore
 import RoostDevice
 import RoostEncryption
 
-private struct LoginRequest: Encodable {
-    let name: String
-    let password: String
-    let deviceName: String?
-    var session: Bool?
-    var device: String?
-    var signature: Data?
-    var replace: String?
-    var invitation: String?
-    var devicePass: String?
-
-    init(_ name: String, _ password: String, _ deviceName: String) {
-        self.name = name
-        self.password = password
-        self.deviceName = deviceName.isEmpty ? nil : deviceName
-    }
-}
-
 private struct GrantedPass: Decodable {
     /// Nodes up to release 0.7 give none.
     let devicePass: String?

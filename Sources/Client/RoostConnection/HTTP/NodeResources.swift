@@ -39,19 +39,18 @@ public struct NodeResources: Sendable {
     public func register(
         _ name: String, password: String, asOperator: Bool = false
     ) async throws(ClientError) -> Credentials {
-        try await credentials(
-            asOperator ? "/admin/v1/users" : "/v1/users",
-            AccountRequest(name: name, password: password, session: true))
+        var request: LoginRequest = LoginRequest(name, password)
+        request.session = true
+        return try await credentials(asOperator ? "/admin/v1/users" : "/v1/users", request)
     }
 
     /// Logs in: as a new device, as a replacement for the device `replaced`, or with a new token for `device`.
     public func logIn(
         _ name: String, password: String, device: DeviceID? = nil, replacing replaced: DeviceID? = nil
     ) async throws(ClientError) -> Credentials {
-        try await credentials(
-            "/v1/sessions",
-            AccountRequest(
-                name: name, password: password, device: device.map(String.init), replace: replaced.map(String.init)))
+        var request: LoginRequest = LoginRequest(name, password)
+        (request.device, request.replace) = (device.map(String.init), replaced.map(String.init))
+        return try await credentials("/v1/sessions", request)
     }
 
     /// Gets the JSON at `path`. An error status throws ``ClientError/refused(url:status:code:text:)``.
@@ -128,7 +127,7 @@ public struct NodeResources: Sendable {
         }
     }
 
-    private func credentials(_ path: String, _ request: AccountRequest) async throws(ClientError) -> Credentials {
+    private func credentials(_ path: String, _ request: LoginRequest) async throws(ClientError) -> Credentials {
         let url = "\(address)\(path)"
         let json: [UInt8]
         do {
@@ -144,15 +143,6 @@ public struct NodeResources: Sendable {
             throw .malformedAnswer(url: url, reason: "the credentials are missing")
         }
     }
-}
-
-/// The body of `POST /v1/users` and `POST /v1/sessions`.
-private struct AccountRequest: Encodable {
-    let name: String
-    let password: String
-    var session: Bool?
-    var device: String?
-    var replace: String?
 }
 
 /// A short reason for a failed connection. If several addresses were tried, the last one counts.

@@ -35,6 +35,7 @@ struct BackupRetirement: Sendable {
     }
 
     /// `change` runs again after a conflict.
+    @discardableResult
     func update(_ change: (inout ChatBackups) -> Void) async throws -> ChatBackups {
         let value: [UInt8] = try await registers.update(ChatBackups.address(of: user)) { stored in
             let before: ChatBackups = try ChatBackups(stored: stored)

@@ -168,7 +168,7 @@ struct ChatBackupResources: ClientFeature {
             let use = QuotaChange.upload(id: id, bytes: foreignBytes, limit: limits.bytesPerDay, at: now)
             guard try await access.change(quotasOf: user, use) else { return [] }
         }
-        try await access.registers.updateChatBackups(of: user, add)
+        try await BackupRetirement(registers: access.registers, user: user).update(add)
         return try await held.mapSideBySide { entry in
             let result = await media.askWhenFree(.copy(entry.file, entry.record), goal: .quorum)
             guard result.end == .reached else { throw result.error }

@@ -56,7 +56,7 @@ struct PasswordResets: ClientFeature {
             throw error == .changedMeanwhile ? Denial.badResetLink : error
         }
         // The protected code may be a thief's. A later time comes from a device that has set yet another password.
-        try await accounts.access.registers.updateChatBackups(of: account.name) {
+        try await BackupRetirement(registers: accounts.access.registers, user: account.name).update {
             if $0.protectedUntil == protection { $0.endProtection(at: ExpiryClock.now) }
         }
         let mark: PasswordMark = PasswordMark(record)

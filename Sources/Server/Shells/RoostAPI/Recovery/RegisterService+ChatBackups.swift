@@ -10,12 +10,6 @@ extension RegisterService {
         return try coded(ChatBackups(stored: value))
     }
 
-    /// `change` runs again after a conflict.
-    @discardableResult
-    func updateChatBackups(of user: UserName, _ change: (inout ChatBackups) -> Void) async throws -> ChatBackups {
-        try await BackupRetirement(registers: self, user: user).update(change)
-    }
-
     /// Throws if a device has set the password lately.
     func allowEndingRecoveryCode(of user: UserName) async throws(Denial) {
         let (end, now) = (try await chatBackups(of: user).protectedUntil, ExpiryClock.now)

@@ -72,7 +72,7 @@ struct SignedPasswords: ClientFeature {
         }
         let record = try await passwords.passwords.newRecord(of: try Password(new: text), client: client)
         if published.recoveryCode != nil {
-            try await access.registers.updateChatBackups(of: name) { all in
+            try await BackupRetirement(registers: access.registers, user: name).update { all in
                 if id.isRecoveryCode { return all.endProtection(at: ExpiryClock.now) }
                 all.protectedUntil = WallClock.now + SignedPasswords.protection
             }

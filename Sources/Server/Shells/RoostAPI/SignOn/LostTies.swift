@@ -14,9 +14,10 @@ package struct LostTies: Sendable {
     package func mend(_ wholes: [Address]) async throws {
         _ = try await wholes.compactMap(\.user).mapSideBySide { (name: UserName) async throws in
             do {
-                guard let account = try await AccountAccess(registers: registers).account(named: name), account.isPerson
+                guard let people = try await ledgers.ledger(of: name)?.people, !people.isEmpty,
+                    let account = try await AccountAccess(registers: registers).account(named: name), account.isPerson
                 else { return }
-                for person in try await ledgers.ledger(of: name)?.people ?? [] { try await tie(person, to: account) }
+                for person in people { try await tie(person, to: account) }
             } catch let denial as Denial where denial == .internalError {
                 // One damaged value must not keep all sign-ups closed. `roost user show` fails on it.
             }
