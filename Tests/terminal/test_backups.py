@@ -174,3 +174,30 @@ def test_a_recovery_notices_a_contacts_new_identity(scene, is_blocked):
     ada = Terminal(scene, "ada-new")
     ada.has("bob", "(bob has a new identity)")
     ada.has("bob", "Early", "not delivered: bob has a new identity")
+
+
+def test_a_recovered_message_gets_no_tick_from_a_reader_who_has_recovered(scene):
+    login = "--user", "bob", "--password", PASSWORD, "--node", scene.nodes[0].url
+    code = finish(*scene.command("recovery", "new", *login, device="bob")).stdout
+    phone = Terminal(scene, "ada-phone")
+    phone.write("bob", "Second")
+    phone.has("bob", "Second", "✓")
+    phone.leave()
+    scene.script("phone", "save")
+    finish(*scene.command("recovery", "use", "--remove-others", *login, device="bob-new"), input=code)
+    bob = Terminal(scene, "bob-new")
+    bob.has("ada", "waiting for this message")
+    bob.leave()
+    # Both devices take Bob's report, and save no more.
+    for device in "ada-phone", "ada-laptop":
+        scene.execute(device, "DELETE FROM setting WHERE name IN ('knownCode', 'backup')")
+        lost = Terminal(scene, device)
+        lost.write("bob", device)
+        lost.has("bob", device, "✓")
+        lost.leave()
+    scene.script("new", "use", "--remove-others", typed=scene.code)
+    ada, bob = Terminal(scene, "ada-new"), Terminal(scene, "bob-new")
+    ada.write("bob", "Late")
+    ada.has("bob", "Late", "✓✓")
+    ada.enter("/history")
+    assert "✓✓" not in ada.see(r"Second.*\n")[0]

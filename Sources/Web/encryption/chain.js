@@ -45,6 +45,9 @@ export const continues = (chain, other) => isSame(chain.heads[other.entries.leng
 /** @param {Uint8Array} entry */
 export const signerOf = (entry) => new Reader(entry.subarray(105)).u64();
 
+/** @param {Uint8Array} entry */
+export const isRemoval = (entry) => entry[32] === 2;
+
 /**
  * Returns the longer chain.
  *

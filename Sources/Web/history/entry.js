@@ -61,6 +61,8 @@ import { ticks } from "./ticks.js";
  * @property {number} [id] In the outbox of this device.
  * @property {number} [tick] Of a message of this account.
  * @property {import("./fate.js").Loss} [loss] Who will not get it, although it was sent.
+ * @property {boolean} [isAwaited] A reader has reported that it cannot open it.
+ * @property {boolean} [isFrozen] It is from a backup, and no receipt gives it a second tick.
  * @property {boolean} [isDoubted] Set if it is sent again: whether it was sent in the time that a restore has lost.
  * @property {boolean} [wasDelivered] It had two ticks when it went again. No loss of a later turn concerns it.
  * @property {number} [againAtMs] When it came to its present place, if that is not its first one.

@@ -66,8 +66,9 @@ export class Marks {
             chat.ticking = [...chat.ticking, key].slice(-unreadMax);
         }
         if (entry.loss?.reason === "restored" && !loss && tick === ticks.sent) return;
-        if (tick !== before || JSON.stringify(loss) !== JSON.stringify(entry.loss)) {
-            await this.#store.put({ ...entry, tick, loss });
+        const isAwaited = fate.reports.some(({ state }) => state === states.waiting) || undefined;
+        if (tick !== before || isAwaited !== entry.isAwaited || JSON.stringify(loss) !== JSON.stringify(entry.loss)) {
+            await this.#store.put({ ...entry, tick, loss, isAwaited });
             // The receipt is the same for a deleted account and for a damaged disk.
             if (loss?.reason === "dropped" && !fate.isInGroup) await this.doubt(entry);
         }
@@ -276,7 +277,7 @@ export class Marks {
         const isLost = chat.lostTimes?.some(([from, to]) => from <= placedAtMs && placedAtMs <= to);
         const number = (isInGroup ? received : origin)?.[2] ?? Infinity;
         const isReached = chat.reach?.some(([from, upTo]) => from <= number && number <= upTo) ?? true;
-        const n = isLost || !isReached ? Infinity : number;
+        const n = isLost || !isReached || entry.isFrozen ? Infinity : number;
         const [delivered, read] = (isInGroup ? chat.ticks : [receipts.get(name)?.delivered, receipts.get(name)?.read])
             ?? [];
         const isDropped = (/** @type {number[]} */ [from, upTo]) => !!origin && from <= origin[2] && origin[2] <= upTo;

@@ -32,8 +32,9 @@ export function savedOf(entry) {
         chat, author, atMs, id, content, reactions, edited: entry.isEdited, folded: entry.isFolded,
         declined: entry.isDeclined, unread: entry.unread ? true : undefined, loss, call: entry.call,
         mark: marks.find((mark) => ticks[mark] === tick),
-        // Later receipts name the message by these.
-        ...(tick && tick < ticks.read && !loss ? { origin: entry.origin, received: entry.received } : {}),
+        // Later receipts name the message by these. The next device has no report that corrects them.
+        ...(tick && tick < ticks.read && !loss && !entry.isFrozen && !entry.isAwaited
+            ? { origin: entry.origin, received: entry.received } : {}),
     };
 }
 
@@ -62,7 +63,7 @@ export const entriesOf = (all, user) => all.flatMap((saved, i) => {
     const mark = marks.find((name) => name === saved.mark);
     const more = {
         reactions, loss, call, isEdited: saved.edited, isFolded: saved.folded, ...(!loss && { origin, received }),
-        isDeclined: saved.declined, unread: saved.unread && unread, tick: mark && ticks[mark],
+        isDeclined: saved.declined, unread: saved.unread && unread, tick: mark && ticks[mark], isFrozen: saved.frozen,
     };
     return { ...entry, ...Object.fromEntries(Object.entries(more).filter(([, value]) => value)), key };
 });

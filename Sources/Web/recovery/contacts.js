@@ -1,3 +1,5 @@
+import { fromBase64 } from "../encryption/bytes.js";
+import { isRecoveryCode, isRemoval, signerOf } from "../encryption/chain.js";
 import { readName } from "../typing/people.js";
 
 // What has become of the people in a backup. A recovered device has none of their keys, so it would notice nothing.
@@ -5,6 +7,19 @@ import { readName } from "../typing/people.js";
 /** @typedef {import("../history/transfer.js").Saved} Saved */
 
 const askedMax = 200;
+
+/** @param {{ length: number, entries?: string[] }} keys */
+const hasAllDevices = ({ length, entries = [] }) => entries.length === length
+    && !entries.map((text) => fromBase64(text)).some((entry) => isRemoval(entry) || isRecoveryCode(signerOf(entry)));
+
+/**
+ * The backup's device may have taken a report that corrects a receipt, and a block drops it. So receipts can tell of a
+ * loss, but give no second tick.
+ *
+ * @param {Saved} record
+ * @returns {Saved}
+ */
+export const frozen = (record) => (record.origin && !record.mark ? { ...record, frozen: true } : record);
 
 /**
  * @param {Pick<import("../api/api.js").Api, "get" | "post">} api
@@ -17,24 +32,24 @@ export async function followContacts(api, heads, saved) {
     const open = [...new Set(known.flatMap(Object.keys))].filter((name) => readName(name) === name);
     /** @type {string[]} */
     const renewed = [];
+    /** @type {Set<string>} Those who are not blocked and have never lost a device. */
+    const steady = new Set();
     while (open.length > 0) {
         const { keys } = await api.post("keys", { users: open.slice(0, askedMax) });
-        // A name's new holder has a warning of its own.
-        for (const { user, identity, releasedAtMs } of keys) {
-            if (identity && !releasedAtMs && known.every((all) => all[user] !== identity)) renewed.push(user);
+        for (const { user, identity, releasedAtMs, ...chain } of keys) {
+            if (!identity) continue;
+            const before = known.flatMap((all) => all[user] ?? []);
+            if (before.every((one) => one === identity) && hasAllDevices(chain)) steady.add(user);
+            // A name's new holder has a warning of its own.
+            if (!releasedAtMs && !before.includes(identity)) renewed.push(user);
         }
         open.splice(0, keys.length || 1);
     }
-    const { blocked } = await api.get("blocks");
-    // The lost device may have taken the report that corrects a receipt, and a block drops it. So no receipt counts for
-    // a message with one tick if its reader is blocked or renewed, or is a group: its members are not compared.
-    const doubted = new Set([...blocked, ...renewed]);
+    for (const name of (await api.get("blocks")).blocked) steady.delete(name);
     const records = saved.map((record) => {
-        const { chat = "", origin, received, mark } = record;
-        if (!(origin || received) || mark || !(doubted.has(chat) || chat.startsWith("~"))) return record;
-        /** @type {Saved["loss"]} */
-        const loss = renewed.includes(chat) ? { reason: "newIdentity", readers: [chat] } : undefined;
-        return { ...record, origin: undefined, received: undefined, loss: record.loss ?? loss };
+        const { chat = "", origin, mark, loss } = record;
+        if (!origin || mark || loss || steady.has(chat)) return record;
+        return renewed.includes(chat) ? { ...record, loss: { reason: "newIdentity", readers: [chat] } } : frozen(record);
     });
     return { records, renewed };
 }

@@ -13,7 +13,7 @@ import { goneKey, witnessKey } from "../history/witness.js";
 import { saveChoice, savedChoice } from "../languages/choice.js";
 import { t } from "../languages/text.js";
 import { keysOf, readCode, wrongCode } from "./code.js";
-import { followContacts } from "./contacts.js";
+import { followContacts, frozen } from "./contacts.js";
 import { changeChain, publishPrekey } from "./entries.js";
 import { deviceOf, merge, openHead, openHeadBy, parse } from "./format.js";
 import { bytesOfId } from "./saving.js";
@@ -156,9 +156,10 @@ export async function takeOverVersions(home, versions, { devices, skipsDamage, r
 /** @param {Home} home @param {Saved[]} records */
 async function addMissing({ client }, records) {
     const { user } = (await client.forBackup()).own;
+    const missing = records.filter(({ chat }) => chat).map(frozen);
     await client.share(client.database.change(async (changes, transaction) => {
         const last = await result(transaction.objectStore("entries").openKeyCursor(null, "prev"));
-        await addRecords(changes, transaction, records.filter(({ chat }) => chat), user, Number(last?.key ?? 0));
+        await addRecords(changes, transaction, missing, user, Number(last?.key ?? 0));
     }));
 }
 

@@ -26,7 +26,7 @@ struct BackupRecordTests {
 
     @Test func `each record is restored once, and saved as it came`() throws {
         let history: TestHistory = try TestHistory()
-        try history.run { try (vectors.records + vectors.records).forEach(BackupRecords($0).restore) }
+        try history.run { try (vectors.records + vectors.records).forEach(BackupRecords($0, steady: ["bob"]).restore) }
         let saved: [BackupFormat.Record] = try history.run {
             try BackupRecords($0).page(after: 0).compactMap(\.record) + BackupRecords($0).gone()
         }
@@ -36,6 +36,12 @@ struct BackupRecordTests {
             try history.messages().prefix(7).map(\.status) == [nil, .read, .failed, .sent, .delivered, nil, .expired])
         #expect(try history.texts().contains("bob has a new identity"))
         #expect(try !history.texts().contains("made by a newer app"))
+    }
+
+    @Test func `the first head with identities opens`() throws {
+        let file = URL(fileURLWithPath: #filePath).appending(path: "../../../released/records/backup-head")
+        let head = try JSONDecoder().decode(BackupFormat.Head.self, from: Data(contentsOf: file.standardized))
+        #expect(head.identities == ["erin": Data(repeating: 7, count: 32)])
     }
 
     @Test func `backups are joined as the vectors say`() {

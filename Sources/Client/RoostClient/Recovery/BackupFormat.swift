@@ -59,7 +59,7 @@ package enum BackupFormat {
         let key: Data
     }
 
-    struct Head: Codable {
+    package struct Head: Codable {
         var savedAtMs: Int64
         var parts: [Part]
         /// Payloads of the types `verified`, `group keys` and `lifetimes`.
@@ -68,7 +68,7 @@ package enum BackupFormat {
         /// What only one kind of app understands, by its name. The others pass it on.
         var apps: [String: Data]
         /// By user. Release 0.7 has saved none.
-        var identities: [String: Data]?
+        package var identities: [String: Data]?
     }
 
     /// Cuts records into parts at places that depend on their ids, so a change leaves most parts as they are.

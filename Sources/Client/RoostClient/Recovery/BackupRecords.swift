@@ -11,9 +11,10 @@ package struct BackupRecords {
 
     private static let marks: [String: Message.Status] = ["delivered": .delivered, "read": .read]
     private let history: History
+    private let steady: Set<String>
 
-    package init(_ history: History) {
-        self.history = history
+    package init(_ history: History, steady: Set<String> = []) {
+        (self.history, self.steady) = (history, steady)
     }
 
     // MARK: Saving
@@ -69,7 +70,7 @@ package struct BackupRecords {
 
     /// Receipts alone would give two ticks to a message that a reader could not open, so that has no place.
     private func addPlaces(of row: Row, to record: inout Record) throws {
-        guard let status: Int = row["status"], status < Message.Status.read.rawValue,
+        guard let status: Int = row["status"], status < Message.Status.read.rawValue, row["origin"] as String? != nil,
             try history.readersLacking(row["id"]).isEmpty
         else { return }
         record.origin = BackupFormat.Place(column: row["sentOn"], number: row["sentNumber"])
@@ -161,11 +162,16 @@ package struct BackupRecords {
         if isOwn, status < .read { try awaitReceipts(for: id, in: chat, record) }
     }
 
+    /// The backup's device may have taken a report that corrects a receipt, and a block drops it. So receipts can tell
+    /// of a loss, but only those of a steady reader give a second tick.
     private func awaitReceipts(for id: Message.ID, in chat: String, _ record: Record) throws {
+        let (column, takesTicks): (String?, Bool) = (
+            record.origin?.key?.column, record.mark != nil || steady.contains(chat)
+        )
         try history.run(
-            "UPDATE message SET sentOn = ?1, sentNumber = ?2, origin = ?1, originNumber = ?2 WHERE id = ?3",
-            [record.origin?.key?.column, record.origin?.number, id])
-        if chat.hasPrefix("~"), let place = record.received, let key = place.key {
+            "UPDATE message SET sentOn = ?, sentNumber = ?, origin = ?, originNumber = ? WHERE id = ?",
+            [column, record.origin?.number, takesTicks ? column : nil, takesTicks ? record.origin?.number : nil, id])
+        if takesTicks, chat.hasPrefix("~"), let place = record.received, let key = place.key {
             let stream: Int64 = try history.streamID(of: Arrival.Position(sender: chat, key: key, number: 0))
             try history.run(
                 "UPDATE message SET stream = ?1, number = ?2, origin = ?3, originNumber = ?2 WHERE id = ?4",

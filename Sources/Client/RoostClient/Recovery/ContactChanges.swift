@@ -9,13 +9,21 @@ struct ContactChanges: Sendable {
         struct Keys: Decodable {
             let identity: Data?
             let releasedAtMs: UInt64?
+            let length: Int?
+            let entries: [Data]?
+
+            var hasAllDevices: Bool {
+                let chain: [ChainEntry] = entries?.compactMap { ChainEntry(Array($0)) } ?? []
+                return chain.count == length && !chain.contains { $0.change == .remove || $0.signer.isRecoveryCode }
+            }
         }
         let keys: [Keys]
     }
 
     private static let askedMax: Int = 200
 
-    private let blocked: Set<String>
+    /// Those who are not blocked and have never lost a device. No report can correct their receipts.
+    let steady: Set<String>
     /// Those with an identity that no backup knows. A name's new holder has a warning of its own.
     private let renewed: [UserName]
 
@@ -33,28 +41,26 @@ struct ContactChanges: Sendable {
     {
         let known: [[String: Data]] = heads.compactMap(\.identities)
         var open: [UserName] = Set(known.flatMap { Array($0.keys) }).sorted().compactMap { UserName($0) }
-        var renewed: [UserName] = []
+        var (renewed, steady): ([UserName], Set<String>) = ([], [])
         while !open.isEmpty {
             let question: [String: [String]] = ["users": open.prefix(askedMax).map(\.text)]
             let answer: Answer = try await client.request(.POST, "/v1/keys", question, as: Answer.self)
-            for (user, keys) in zip(open, answer.keys) where keys.identity != nil && keys.releasedAtMs == nil {
-                if !known.contains(where: { $0[user.text] == keys.identity }) { renewed.append(user) }
+            for (user, keys) in zip(open, answer.keys) where keys.identity != nil {
+                let saved: [Data] = known.compactMap { $0[user.text] }
+                if saved.allSatisfy({ $0 == keys.identity }), keys.hasAllDevices { steady.insert(user.text) }
+                if saved.allSatisfy({ $0 != keys.identity }), keys.releasedAtMs == nil { renewed.append(user) }
             }
             open = Array(open.dropFirst(max(1, answer.keys.count)))
         }
-        return ContactChanges(blocked: Set(try await client.blockedUsers()), renewed: renewed)
+        return ContactChanges(steady: steady.subtracting(try await client.blockedUsers()), renewed: renewed)
     }
 
-    /// The lost device may have taken the report that corrects a receipt, and a block drops it. So no receipt counts
-    /// for a message with one tick if its reader is blocked or renewed, or is a group: its members are not compared.
+    /// A message with one tick counts as lost if its reader is renewed.
     func applied(to record: BackupFormat.Record) -> BackupFormat.Record {
-        guard let chat = record.chat, record.origin != nil || record.received != nil, record.mark == nil else {
-            return record
-        }
+        guard record.origin != nil, record.mark == nil, let reader = renewed.first(where: { $0.text == record.chat })
+        else { return record }
         var next: BackupFormat.Record = record
-        let isRenewed: Bool = renewed.contains { $0.text == chat }
-        if isRenewed || blocked.contains(chat) || chat.hasPrefix("~") { (next.origin, next.received) = (nil, nil) }
-        if isRenewed { next.loss = record.loss ?? RoostClient.Message.Loss(reason: .newIdentity, readers: [chat]) }
+        next.loss = record.loss ?? RoostClient.Message.Loss(reason: .newIdentity, readers: [reader.text])
         return next
     }
 

@@ -82,7 +82,7 @@ struct OpenedBackups {
         // The operator may still repair a damaged backup, so it stays.
         (saved.absorbed, saved.digest) = (isDamaged ? [] : backups.map(\.device), nil)
         for backup in backups { saved.apps.merge(backup.head.apps) { newer, _ in newer } }
-        try records.map(contacts.applied).forEach(BackupRecords(history).restore)
+        try records.map(contacts.applied).forEach(BackupRecords(history, steady: contacts.steady).restore)
         try history.setValue(saved, named: BackupState.name)
     }
 
