@@ -42,7 +42,7 @@ struct AvatarKeeping: Sendable {
                 throw Denial(.missing, .mediaGone, "you have not uploaded this picture: upload it first")
             }
         }
-        record.keep(asAvatarOf: owner, until: now + AvatarKeeping.firstHold, at: now)
+        record.keep(asAvatarOf: owner, until: now + AvatarKeeping.firstHold, at: max(now, released ?? 0))
         let kept = await media.ask(.copy(file, record), goal: .quorum)
         guard kept.end == .reached else { throw kept.error }
     }

@@ -2,6 +2,7 @@ import RoostCore
 import RoostFiles
 import RoostMedia
 import RoostRegisters
+import RoostTransport
 
 /// Finds the deleted accounts among the holders of files, during one round over a node's files. Their names may be
 /// free again, or have new holders.
@@ -39,7 +40,7 @@ public struct DeletedHolders: Sendable {
         var record = record
         for name in record.holders(at: now) {
             // The name may have got a new holder during the round.
-            if fates[name] == .deleted { fates[name] = nil }
+            if fates[name]?.applied(to: record, of: name, sparingBackup: false, at: now) != record { fates[name] = nil }
             let found: Fate = await fate(of: name, asking: registers)
             var next: StoredFile = found.applied(to: record, of: name, sparingBackup: false, at: now)
             if next.isInBackup(of: name) != record.isInBackup(of: name),
@@ -86,5 +87,11 @@ extension AccountAccess {
         guard let released = try await releaseTime(of: name) else { return nil }
         let created: [UInt8] = try await registers.perform(.read(Address(name).part(.created))).value()
         return AccountDirectory.time(created).map { min($0, released) }
+    }
+
+    /// The time for an account's new hold. A clock that is behind would date it as a former holder's.
+    func holdTime(of name: UserName) async throws(Denial) -> WallTime {
+        let handover: WallTime? = try await handoverTime(of: name)
+        return max(WallClock.now, handover ?? 0)
     }
 }

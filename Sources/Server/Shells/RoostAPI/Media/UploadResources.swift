@@ -59,7 +59,7 @@ struct UploadResources: ClientFeature {
         try await access.checkUpload(of: length, by: caller.name, limit: media.limits.bytesPerDay)
         var random = SystemRandomNumberGenerator()
         let token = UploadToken(file: file, secret: .random(using: &random))
-        let now = WallClock.now
+        let now: WallTime = try await access.holdTime(of: caller.name)
         let terms = UploadTerms(
             account: caller.name, length: length, begunAt: now,
             keptUntil: now + .days(min(kept, days)))

@@ -145,6 +145,7 @@ struct ChatBackupResources: ClientFeature {
         listed: [DeviceID]
     ) async throws -> [FileID] {
         let (user, now, limits) = (caller.name, WallClock.now, media.limits)
+        let since: WallTime = try await access.holdTime(of: user)
         var held: [(file: FileID, record: StoredFile)] = []
         var foreignBytes: Int = 0
         func add(to all: inout ChatBackups) {
@@ -153,7 +154,7 @@ struct ChatBackupResources: ClientFeature {
             for (index, file) in files.enumerated() {
                 guard var record = records[index] else { continue }
                 let isCounted: Bool = all.contains(file) || record.isUpload(of: user, at: now)
-                guard record.keep(inBackupOf: user, at: now),
+                guard record.keep(inBackupOf: user, at: since),
                     all.add(file, length: record.length, isAttachment: index >= parts, bytesMax: limits.backupBytes)
                 else { continue }
                 held.append((file, record))

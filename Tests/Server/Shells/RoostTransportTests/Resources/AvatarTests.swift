@@ -161,6 +161,40 @@ import Testing
         }
     }
 
+    @Test func `a clock behind the release dates no upload or picture before it`() async throws {
+        try await TestServer.run { server in
+            let (token, ada) = (try await server.register("ada"), try #require(UserName("ada")))
+            let (file, time): (FileID, WallTime) = (store(5, at: server), WallClock.now + .seconds(600))
+            try await server.registers.raiseReleaseTime(at: Address(ada).part(.released), to: time)
+            _ = try await server.registers.update(Address(ada).part(.created)) { _ in
+                Array("\(time.milliseconds)".utf8)
+            }
+            let id: String = Data("\(file)".utf8).base64EncodedString()
+            let headers = ["Tus-Resumable": "1.0.0", "Upload-Length": "5", "Upload-Metadata": "id \(id)"]
+            _ = try await server.ask("POST", "/v1/media", token: token, headers: headers)
+            let begunAt: WallTime? = server.media.with { $0[0].uploads.values.first?.state.terms.begunAt }
+            #expect(begunAt == time)
+            _ = try await server.ask("PATCH", "/v1/me", #"{"avatar":"\#(file)"}"#, token: token)
+            var round = DeletedHolders()
+            let record = try #require(server.media.with { $0[0].records[file] })
+            let left: StoredFile = await round.removed(from: record, asking: server.registers, at: time)
+            #expect(left.avatarOwners(endingBefore: .highest) == [Address(ada)])
+        }
+    }
+
+    @Test func `a sign-up during a round keeps its files, although its clock is behind`() async throws {
+        try await TestServer.run { server in
+            let ada = try #require(UserName("ada"))
+            try await server.registers.raiseReleaseTime(at: Address(ada).part(.released), to: 9)
+            var (round, record) = (DeletedHolders(), StoredFile(length: 1, digests: [], holds: []))
+            #expect(await round.contains(ada, asking: server.registers))
+            _ = try await server.register("ada")
+            _ = try await server.registers.update(Address(ada).part(.created)) { _ in Array("5".utf8) }
+            record.keep(by: ada, until: .highest, at: 5)
+            #expect(await round.removed(from: record, asking: server.registers, at: 10) == record)
+        }
+    }
+
     @Test func `a retired backup keeps its files through a deletion and a release`() async throws {
         try await TestServer.run { server in
             let (token, ada) = (try await server.register("ada"), try #require(UserName("ada")))
