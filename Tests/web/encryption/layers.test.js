@@ -46,6 +46,11 @@ test("strange contents are unknown, never an error", () => {
         same(readContent(utf8(content)), { type: "unknown" }, content.slice(0, 80));
     }
     same(readContent(Uint8Array.of(0xff, 0xfe)), { type: "unknown" });
+    for (const byte of [0x01, 0x80, 0xff]) {
+        const json = join(utf8('{"type":"text","text":"yes","x":"a'), Uint8Array.of(byte), utf8('"}'));
+        same(readContent(json), { type: "unknown" });
+    }
+    same(readContent(utf8('{"type":"text","text":"yes","text":"no"}')), { type: "text", text: "no" });
     same(readContent(utf8('{"type":"text","text":"x","__proto__":{"a":1},"b":2}')), { type: "text", text: "x" });
 });
 

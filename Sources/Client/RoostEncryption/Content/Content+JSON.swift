@@ -7,7 +7,7 @@ extension Content {
     /// newer app.
     public init(_ json: [UInt8]) {
         do {
-            guard ContentFields.hasShortNames(json) else { throw Refused(.format, "a field's name is too long") }
+            try StrictJSON.check(json)
             self = try JSONDecoder().decode(ContentFields.self, from: Data(json)).content
         } catch {
             self = .unknown
@@ -60,32 +60,10 @@ private struct ContentFields: Codable {
 
     // MARK: Reading
 
-    /// For the names of fields and types. Hashing or comparing a long run of combining marks takes quadratic time.
-    private static let nameLengthMax = 256
-
-    /// Also refuses UTF-16 and UTF-32, which the decoder would accept: they contain a zero byte.
-    static func hasShortNames(_ json: [UInt8]) -> Bool {
-        var (isInString, isEscaped) = (false, false)
-        // Of the last string. Outside of a string, a colon follows a name.
-        var length = 0
-        for byte in json {
-            if isInString, isEscaped || byte != UInt8(ascii: "\"") {
-                isEscaped = !isEscaped && byte == UInt8(ascii: "\\")
-                length += 1
-            } else if byte == UInt8(ascii: "\"") {
-                isInString.toggle()
-                if isInString { length = 0 }
-            } else if byte == UInt8(ascii: ":"), length > nameLengthMax {
-                return false
-            }
-        }
-        return !json.contains(0)
-    }
-
     init(from decoder: any Decoder) throws {
         let fields = try decoder.container(keyedBy: Field.self)
         content =
-            switch try fields.require(Kind(rawValue: fields.text(.type, max: Self.nameLengthMax)), .type) {
+            switch try fields.require(Kind(rawValue: fields.text(.type, max: StrictJSON.nameLengthMax)), .type) {
             case .text: .text(try fields.text(.text, max: 65_536), try fields.marks())
             case .file: .file(try SharedFile(fields), try fields.marks())
             case .edit: .edit(try fields.message(.about), try fields.text(.text, max: 65_536))

@@ -15,6 +15,7 @@ import Testing
         #"{"type":"text","text":"x","lifetimeS":-1}"#, #"{"type":"text","text":"x","lifetimeS":31536001}"#,
         #"{"type":"reaction","about":"\#(id)","text":null}"#, #"{"type":"hologram"}"#,
         #"{"type":"group keys","keys":{"length":1}}"#,
+        #"{"type":"text","x":"\u000\","text":"x","y":"\u000\"}"#,
         #"{"type":"group keys","keys":[{"group":"~1","user":"a","device":"1","chain":"AA==","n":0,"public":"AA=="}]}"#,
         #"{"type":"resend","ids":["AAAA"]}"#, String(repeating: "[", count: 60_000),
     ])
@@ -26,6 +27,25 @@ import Testing
         #expect(Content([0xFF, 0xFE]) == .unknown)
         let ids = Array(repeating: "\"\(ContentTests.id)\"", count: 201).joined(separator: ",")
         #expect(Content(Array(#"{"type":"resend","ids":[\#(ids)]}"#.utf8)) == .unknown)
+    }
+
+    @Test(arguments: [#""text":"no""#, #""t\u0065xt" :"no""#, #""x":{"y":"}"},"text":"no""#])
+    func `a field that is there twice shows no other text than in a browser`(rest: String) {
+        let content: Content = Content(Array(#"{"type":"text","text":"yes",\#(rest)}"#.utf8))
+        #expect(content == .unknown)
+    }
+
+    @Test func `each object has its own names`() {
+        let json: String = #"{"x":[{"text":1},{"text":"\\"}],"type":"text","t\u0065xt":"{:"}"#
+        #expect(Content(Array(json.utf8)) == .text("{:"))
+    }
+
+    @Test func `an ignored field cannot hide the bytes of another plaintext`() {
+        let start: [UInt8] = Array(#"{"type":"text","text":"yes","x":"a"#.utf8)
+        for byte: UInt8 in [0x01, 0x80, 0xFF] {
+            let json: [UInt8] = start + [byte, UInt8(ascii: "\""), UInt8(ascii: "}")]
+            #expect(Content(json) == .unknown)
+        }
     }
 
     @Test func `a long run of combining marks is never compared or hashed`() {
