@@ -171,6 +171,27 @@ struct DamagedRecordTests {
         expectLoss(of: 3, in: &world)
     }
 
+    @Test func `no other owners confirm the retry of a message that a repair gives up`() throws {
+        var world = try world(nodes: 3)
+        func store(at node: Int) {
+            let (ids, body) = (world.cluster.ids, MessageContent(body: [4]).bytes)
+            let batch = ReplicaRequest.Replicate(
+                token: 0, recipient: Address(world.bob), sender: Address(world.ann), key: key,
+                messages: [.init(number: 4, bodyHash: SHA256.hash64(body), sentAt: 1, isRetry: true, body: body)])
+            let version = world.cluster.ring.version(of: world.slot)
+            let request = ReplicaRequest(slot: world.slot, version: version, kind: .replicate(batch))
+            world.cluster.act(at: node) { $0.peerSent(.request(request), from: ids[node], now: $1, into: &$2) }
+        }
+        store(at: 0)
+        damage(4, on: 0, in: &world)
+        damage(1, on: 1, in: &world)
+        for _ in 0..<200 where world.cluster.losses.isEmpty { world.cluster.wait(milliseconds: 10) }
+        try #require(!world.cluster.losses.isEmpty)
+        world.cluster.logged = [:]
+        for node in 1...2 { store(at: node) }
+        #expect(world.cluster.logged.values.joined().isEmpty)
+    }
+
     @Test func `the owner that ends its repair first records the loss`() throws {
         var world = try world(nodes: 2)
         for node in 0..<2 { damage(3, on: node, in: &world) }

@@ -100,7 +100,7 @@ extension ReplicaMachine {
         guard request.isFinal else {
             // A repair also knows of messages at the end of a stream.
             let isMissing: Bool = request.token.part == .restorer ? accounts.lacksAll(of: gap) : isOpen
-            let isPromised: Bool = isMissing && gaps.promise(gap, now: accounts.cache.time)
+            let isPromised: Bool = isMissing && gaps.promise(gap, in: accounts, now: accounts.cache.time)
             return actions.reply(isPromised ? .confirmed : .behind, token: request.token, to: gateway)
         }
         gaps.endPromise(gap)

@@ -8,6 +8,8 @@ import RoostServerCore
 package struct GapWatch: Sendable {
     /// How many gaps are watched, and how many are promised. The others wait for their turn.
     private static let countMax = 1024
+    /// A group cannot be refused, and all its members wait. The owner that has asked for the promise may be dead.
+    private static let groupDelay: TimeSpan = .seconds(60)
 
     /// When each gap was first seen.
     private var seenAt: [Gap: Instant] = [:]
@@ -26,11 +28,7 @@ package struct GapWatch: Sendable {
     /// Looks for gaps in the next portion of the mailboxes, notes those that are overdue, and returns its size.
     package mutating func look(at accounts: AccountTable, now: Instant) -> Int {
         let isOpen: (Gap) -> Bool = { accounts.isOpen($0) }
-        promised = promised.filter { gap, since in
-            isOpen(gap)
-                || now.since(since) < accounts.limits.gapPatience && accounts.lacksAll(of: gap)
-                    && accounts.stream(gap.key, of: gap.user)?.isLost(gap.upTo) != true
-        }
+        endPromises(in: accounts, now: now)
         seenAt = seenAt.filter { isOpen($0.key) }
         let users: [Address] = sweep.take(from: accounts.allAddresses, now: now)
         for user in users {
@@ -57,10 +55,32 @@ package struct GapWatch: Sendable {
         }
     }
 
+    /// The slots that must not confirm these group messages yet, because a repair may give one of them up.
+    func slots(delaying fanOut: FanOut, in accounts: AccountTable, now: Instant) -> Set<Slot> {
+        var slots: Set<Slot> = []
+        for (gap, since) in promised where now.since(since) < GapWatch.groupDelay && accounts.isUndecided(gap) {
+            guard fanOut.messages.contains(where: { gap.from <= $0.number && $0.number <= gap.upTo }) else { continue }
+            for one in fanOut.recipients
+            where one.member == gap.user && gap.key == StreamKey.ofGroup(fanOut.group, since: one.since) {
+                slots.insert(one.slot)
+            }
+        }
+        return slots
+    }
+
+    var hasPromises: Bool { !promised.isEmpty }
+
     /// Promises to refuse the numbers of a gap. Returns false if there is no room.
-    mutating func promise(_ gap: Gap, now: Instant) -> Bool {
+    mutating func promise(_ gap: Gap, in accounts: AccountTable, now: Instant) -> Bool {
+        if promised.count >= GapWatch.countMax { endPromises(in: accounts, now: now) }
         if promised.count < GapWatch.countMax { promised[gap] = now }
         return promised[gap] != nil
+    }
+
+    private mutating func endPromises(in accounts: AccountTable, now: Instant) {
+        promised = promised.filter { gap, since in
+            accounts.isOpen(gap) || now.since(since) < accounts.limits.gapPatience && accounts.isUndecided(gap)
+        }
     }
 
     mutating func endPromise(_ gap: Gap) { promised[gap] = nil }
@@ -69,6 +89,10 @@ package struct GapWatch: Sendable {
 extension AccountTable {
     func lacksAll(of gap: Gap) -> Bool {
         stream(gap.key, of: gap.user)?.lacksAll(of: LostNumbers(from: gap.from, upTo: gap.upTo)) != false
+    }
+
+    fileprivate func isUndecided(_ gap: Gap) -> Bool {
+        lacksAll(of: gap) && stream(gap.key, of: gap.user)?.isLost(gap.upTo) != true
     }
 
     func isOpen(_ gap: Gap) -> Bool {

@@ -14,8 +14,11 @@ extension ReplicaMachine {
         into actions: inout [ShardAction]
     ) {
         guard let ring else { return }
-        let recipients = fanOut.recipients.filter { recipient in
+        var recipients = fanOut.recipients.filter { recipient in
             ring.contains(recipient.slot) && ring.version(of: recipient.slot) == recipient.version
+        }
+        if gaps.hasPromises, case let delayed = gaps.slots(delaying: fanOut, in: accounts, now: accounts.cache.time) {
+            recipients.removeAll { delayed.contains($0.slot) }
         }
         guard !recipients.isEmpty, !isDiskFull else {
             return actions.reply(.stale(epoch: ring.epoch), token: fanOut.token, to: gateway)

@@ -25,9 +25,6 @@ struct SlotMerge: Sendable {
         case ending
     }
 
-    /// An owner of release 0.7, or one without room, refuses a promise each time.
-    private static let promiseRoundsMax: Int = 2
-
     let slot: Slot
     let version: SlotVersion
     let purpose: Purpose
@@ -48,9 +45,10 @@ struct SlotMerge: Sendable {
     /// Where the next page begins; `nil` after the last one.
     private var next: CopyCursor?
     private var finished: [NodeID] = []
-    /// While a repair asks for promises instead of pages: the gaps, and how many the first source has answered.
-    private var promising: (gaps: [Gap], answered: Int, refusers: [NodeID])?
-    private var promiseRoundsLeft: Int = SlotMerge.promiseRoundsMax
+    /// While a repair asks for promises instead of pages: how many gaps each source has answered.
+    private var promising: (answered: [NodeID: Int], refusers: Set<NodeID>)?
+    /// Those of the latest round of promises.
+    private var gaps: [Gap] = []
 
     init(slot: Slot, version: SlotVersion, purpose: Purpose, sources: [NodeID], needed: Int) {
         self.slot = slot
@@ -69,7 +67,7 @@ struct SlotMerge: Sendable {
     mutating func request(to source: NodeID, token: GatewayToken, replica: inout ReplicaMachine) -> ReplicaRequest {
         if let promising {
             let close: ReplicaRequest.CloseGap = .init(
-                token: token, gap: promising.gaps[promising.answered], isFinal: false)
+                token: token, gap: gaps[promising.answered[source] ?? 0], isFinal: false)
             return ReplicaRequest(slot: slot, version: version, kind: .closeGap(close))
         }
         if isByChanges != replica.usesBundles { (isByChanges, cursors, runs) = (replica.usesBundles, [:], []) }
@@ -108,26 +106,18 @@ struct SlotMerge: Sendable {
     private mutating func finishSource() {
         finished.append(sources.removeFirst())
         needed -= 1
-        leaveSource()
-    }
-
-    private mutating func leaveSource() {
-        runs = []
-        promising?.answered = 0
     }
 
     /// Call it when no source is needed. A sender may repeat a missing message after the sources were read, and get
     /// `sent`. So they must promise to refuse what the repair gives up. One that refuses to promise is read again.
-    mutating func secure(_ gaps: @autoclosure () -> [Gap], except older: Set<NodeID>, readsAgainAt time: Instant) {
-        if let refusers = promising.take()?.refusers {
-            guard !refusers.isEmpty else { return promiseRoundsLeft = 0 }
+    /// If that brings nothing, it runs release 0.7 or has no room, and the repair goes on without its promise.
+    mutating func secure(_ missing: [Gap], except older: Set<NodeID>, readsAgainAt time: Instant) {
+        if let refusers = promising.take()?.refusers, !refusers.isEmpty {
             (cursors, step) = ([:], .waiting(until: time))
             return visit(finished.filter(refusers.contains))
         }
-        guard promiseRoundsLeft > 0, !older.isSuperset(of: finished), case let gaps = gaps(), !gaps.isEmpty else {
-            return
-        }
-        (promising, promiseRoundsLeft) = ((gaps, 0, []), promiseRoundsLeft - 1)
+        guard !missing.isEmpty, missing != gaps else { return }
+        (promising, gaps) = (([:], []), missing)
         visit(finished.filter { !older.contains($0) })
     }
 
@@ -137,11 +127,11 @@ struct SlotMerge: Sendable {
     }
 
     mutating func notePromise(isGiven: Bool, now: Instant) {
-        guard let known = promising else { return }
+        guard promising != nil, let source = sources.first else { return }
         step = .waiting(until: now)
-        if !isGiven, !known.refusers.contains(sources[0]) { promising?.refusers.append(sources[0]) }
-        promising?.answered += 1
-        if known.answered + 1 == known.gaps.count { finishSource() }
+        if !isGiven { promising?.refusers.insert(source) }
+        promising?.answered[source, default: 0] += 1
+        if promising?.answered[source] == gaps.count { finishSource() }
     }
 
     /// Goes on without the leaving nodes that are gone.
@@ -149,7 +139,7 @@ struct SlotMerge: Sendable {
         for source in leaving where isGone(source) {
             guard let place = sources.firstIndex(of: source) else { continue }
             sources.remove(at: place)
-            if place == 0 { leaveSource() }
+            if place == 0 { runs = [] }
             (needed, hasSkippedSource) = (min(needed, sources.count), true)
         }
     }
@@ -157,7 +147,7 @@ struct SlotMerge: Sendable {
     /// Switches to the next source, because this one does not answer or cannot read its data.
     mutating func turnToNextSource(at time: Instant) {
         if sources.count > 1 { sources.append(sources.removeFirst()) }
-        leaveSource()
+        runs = []
         step = .waiting(until: time)
     }
 }
