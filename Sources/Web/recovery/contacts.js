@@ -19,7 +19,8 @@ const hasAllDevices = ({ length, entries = [] }) => entries.length === length
  * @param {Saved} record
  * @returns {Saved}
  */
-export const frozen = (record) => (record.origin && !record.mark ? { ...record, frozen: true } : record);
+export const frozen = (record) =>
+    ((record.origin || record.received) && !record.mark ? { ...record, frozen: true } : record);
 
 /**
  * @param {Pick<import("../api/api.js").Api, "get" | "post">} api
@@ -48,8 +49,9 @@ export async function followContacts(api, heads, saved) {
     for (const name of (await api.get("blocks")).blocked) steady.delete(name);
     const records = saved.map((record) => {
         const { chat = "", origin, mark, loss } = record;
-        if (!origin || mark || loss || steady.has(chat)) return record;
-        return renewed.includes(chat) ? { ...record, loss: { reason: "newIdentity", readers: [chat] } } : frozen(record);
+        if (mark || loss || steady.has(chat)) return record;
+        if (!origin || !renewed.includes(chat)) return frozen(record);
+        return { ...record, loss: { reason: "newIdentity", readers: [chat] } };
     });
     return { records, renewed };
 }

@@ -32,18 +32,19 @@ test("identities: a recovery warns of a new one, and believes only the receipts 
     const [lost, state, first] = [await newState(), await newState(), await newIdentity()];
     compose(lost, "erin", { type: "text", text: "Hello" });
     await answer(lost, first);
-    const follow = (head, blocked = "", entries = [first.entry]) => followContacts(/** @type {any} */ ({
+    /** @param {any} head */
+    const follow = (head, blocked = "", entry = first.entry) => followContacts(/** @type {any} */ ({
         get: async () => ({ blocked: [blocked] }),
-        post: async () => ({ keys: [
-            { user: "erin", identity: toBase64(first.identity), length: entries.length, entries: entries.map(toBase64) },
-        ] }),
+        post: async () =>
+            ({ keys: [{ user: "erin", identity: toBase64(first.identity), length: 1, entries: [toBase64(entry)] }] }),
     }), [head], ["erin", "~hens", "finn"].map((chat) => ({ chat, origin: ["1", "1", 1] })));
     const head = await forBackup(lost);
     same(head.identities, { erin: toBase64(first.identity) });
-    const frozen = async (...rest) => (await follow(head, ...rest)).records.map((record) => !!record.frozen);
+    const frozen = async (blocked = "", entry = first.entry) =>
+        (await follow(head, blocked, entry)).records.map((record) => !!record.frozen);
     same([(await follow(head)).renewed, await frozen()], [[], [false, true, true]]);
     same(await frozen("erin"), [true, true, true]);
-    same(await frozen("", [first.entry, first.entry.with(32, 2)]), [true, true, true]);
+    same(await frozen("", first.entry.map((byte, index) => (index === 32 ? 2 : byte))), [true, true, true]);
     const { renewed, records } = await follow(checkHead(await load("../released/records/backup-head")));
     same(records[0].loss, { reason: "newIdentity", readers: ["erin"] });
     await takeRecovery(state, { identity: new Uint8Array(32), contents: [], accepted: [], witnesses: [], renewed });

@@ -165,17 +165,17 @@ package struct BackupRecords {
     /// The backup's device may have taken a report that corrects a receipt, and a block drops it. So receipts can tell
     /// of a loss, but only those of a steady reader give a second tick.
     private func awaitReceipts(for id: Message.ID, in chat: String, _ record: Record) throws {
-        let (column, takesTicks): (String?, Bool) = (
-            record.origin?.key?.column, record.mark != nil || steady.contains(chat)
-        )
         try history.run(
-            "UPDATE message SET sentOn = ?, sentNumber = ?, origin = ?, originNumber = ? WHERE id = ?",
-            [column, record.origin?.number, takesTicks ? column : nil, takesTicks ? record.origin?.number : nil, id])
-        if takesTicks, chat.hasPrefix("~"), let place = record.received, let key = place.key {
+            "UPDATE message SET sentOn = ?1, sentNumber = ?2, origin = ?1, originNumber = ?2 WHERE id = ?3",
+            [record.origin?.key?.column, record.origin?.number, id])
+        if chat.hasPrefix("~"), let place = record.received, let key = place.key {
             let stream: Int64 = try history.streamID(of: Arrival.Position(sender: chat, key: key, number: 0))
             try history.run(
                 "UPDATE message SET stream = ?1, number = ?2, origin = ?3, originNumber = ?2 WHERE id = ?4",
                 [stream, place.number, History.groupOrigin, id])
+        }
+        if record.mark == nil, !steady.contains(chat) {
+            try history.run("UPDATE message SET origin = NULL WHERE id = ?", [id])
         }
         try history.settle(id, isNew: true)
     }

@@ -22,7 +22,7 @@ struct ContactChanges: Sendable {
 
     private static let askedMax: Int = 200
 
-    /// Those who are not blocked and have never lost a device. No report can correct their receipts.
+    /// Those who are not blocked and have never lost a device. They can open what was written to them.
     let steady: Set<String>
     /// Those with an identity that no backup knows. A name's new holder has a warning of its own.
     private let renewed: [UserName]
