@@ -80,11 +80,8 @@ package struct DeliveryCheck: Checker {
     private func isLostEnd(_ message: ServerFrame.Message, from sender: Int, on device: Int) -> Bool {
         let account: Int = people.first(of: device)
         return people.everyDevice(of: account).contains { message.number <= people[$0].watermarks[message.key] ?? 0 }
-            && (hasMissed(message, on: device) || durability.mayBeLost([message.number], from: sender, to: account))
-    }
-
-    private func hasMissed(_ message: ServerFrame.Message, on device: Int) -> Bool {
-        message.number <= people[device].missed[message.key] ?? 0
+            && (people.hasMissed(upTo: message, on: device, owed: people.owed(message.key, to: device))
+                || durability.mayBeLost([message.number], from: sender, to: account))
     }
 
     /// A device has logged in. That is an error if its removal was confirmed before it connected.

@@ -86,8 +86,9 @@ package final class GroupOrderCheck: Checker {
     {
         let name = people[person].name
         // The notice for a lagging device, if its owners have dropped the last places of the stream.
-        let missedUpTo: StreamNumber = people[person].missed[message.key] ?? 0
-        if message.content == .expired, message.lostFrom > 0, message.number <= missedUpTo { return true }
+        if message.content == .expired, people.hasMissed(upTo: message, on: person, owed: owed(in: group, to: person)) {
+            return true
+        }
         guard let item = groupItem(message, group: group) else {
             return reject(.delivery, "\(name) got \(message.number) of group \(group), which was never written")
         }
