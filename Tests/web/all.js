@@ -17,7 +17,6 @@ import "./screens/languages.test.js";
 import "./history/texts.test.js";
 import "./screens/links.test.js";
 import "./screens/names.test.js";
-import "./screens/reading.test.js";
 import "./screens/typing.test.js";
 import "./session/push.test.js";
 import "./session/readers.test.js";

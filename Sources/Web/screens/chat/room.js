@@ -17,7 +17,6 @@ import { Composer, hasFinger } from "./composer.js";
 import { MessageMenu } from "./message-menu.js";
 import { drawItem, itemsOf } from "./message.js";
 import { makePoll } from "./polls.js";
-import { isReadDue } from "./reading.js";
 
 /** @typedef {import("../../history/entry.js").Entry} Entry */
 
@@ -342,9 +341,9 @@ export class Room extends Pane {
         const shown = /** @type {HTMLElement[]} */ ([...this.#messages.querySelectorAll("[data-key]")]);
         const lowest = shown.reverse().find((message) => message.getBoundingClientRect().top < edge);
         const upTo = this.#isAtEnd ? (this.#entries.at(-1)?.key ?? 0) : Number(lowest?.dataset.key ?? 0);
-        const chat = this.home.chats.get(this.name);
-        const isBehind = chat && isReadDue(chat, this.#entries, this.home.user, this.home.me?.privacy.presence);
-        const state = `${upTo} ${Object.values(chat?.stored ?? {}).join()}`;
+        const { stored = {}, seen = {}, unread = 0 } = this.home.chats.get(this.name) ?? {};
+        const isBehind = unread > 0 || Object.entries(stored).some(([stream, n]) => n > (seen[stream] ?? 0));
+        const state = `${upTo} ${Object.values(stored).join()}`;
         if (!isBehind || state === this.#seen) return;
         this.#seen = state;
         this.home.client.see(this.name, upTo);

@@ -52,9 +52,7 @@ export class SettingsPage extends Pane {
         switch (this.name) {
             case "profile": return this.#profile(await api.get("me"), await signOnOf(api));
             case "invite": return invitationsPage(this.home, (act) => this.attempt(() => this.#change(act)));
-            case "privacy":
-                this.home.me = await api.get("me");
-                return this.#privacy(this.home.me);
+            case "privacy": return this.#privacy(await api.get("me"));
             case "devices": return devicesPage(this.home, reload);
             case "recovery": return (await import("./recovery.js")).recoveryPage(this.home, reload);
             case "theft": return (await import("../theft/guide.js")).theftPage(this.home, reload);
