@@ -132,6 +132,14 @@ package final class Population: RandomAccessCollection {
         everyDevice(of: first).map { reach(people[$0].seen[key] ?? 0, key, on: $0) }.max() ?? 0
     }
 
+    /// Whether a device has missed the numbers of a notice. The last ones may have been deleted before it was linked.
+    func hasMissed(upTo notice: ServerFrame.Message, on device: Int, owed: StreamNumber?) -> Bool {
+        guard let missed = people[device].missed[notice.key], notice.lostFrom > 0, notice.lostFrom <= missed else {
+            return false
+        }
+        return notice.number <= missed || people[device].first != nil && notice.number < owed ?? .highest
+    }
+
     /// Whether a message tells a device that it has missed all messages since the last one that it stored.
     func isNotifiedOfMissing(_ message: ServerFrame.Message, on device: Int) -> Bool {
         // Messages that are older than the device, or were erased, are not missing.
