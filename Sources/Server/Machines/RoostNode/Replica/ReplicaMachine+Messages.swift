@@ -119,7 +119,9 @@ extension ReplicaMachine {
 
     mutating func fetch(_ fetch: ReplicaRequest.Fetch, from gateway: NodeID, into actions: inout [ShardAction]) {
         let (answer, wanted): (GatewayReply.Fetched, [PendingMessage]) = accounts.begin(fetch)
-        if answer.watermark < fetch.from, let first = wanted.first, first.number > fetch.from,
+        // Damage can also take the last messages, after the session has dropped their pushes.
+        if answer.watermark < fetch.from, wanted.first?.number != fetch.from,
+            !wanted.isEmpty || accounts.stream(fetch.key, of: fetch.user)?.entry(fetch.from) == nil,
             let index = accounts.index(of: fetch.user), let subscription = accounts[index].noteGap(fetch)
         {
             pump(entry: index, subscription: subscription, into: &actions)

@@ -59,7 +59,7 @@ struct Subscription: Equatable, Sendable {
     /// Notes that the session waits for a message that this replica lacks. It has dropped the later ones, so they no
     /// longer use the window. Otherwise a gap that nobody fills would hold up all other streams.
     mutating func noteGap(in key: StreamKey, at number: StreamNumber) {
-        guard let flow = flows[key], flow.pushed > number else { return }
+        guard let flow = flows[key], flow.pushed >= number else { return }
         let kept = max(number.previous, flow.acknowledged)
         outstanding.remove(messages: kept.distance(to: flow.pushed))
         flows[key] = kept > flow.acknowledged ? Flow(pushed: kept, acknowledged: flow.acknowledged) : nil
