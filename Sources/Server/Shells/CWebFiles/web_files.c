@@ -326,8 +326,6 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/screens/chat/polls.js"
 #include "file.h"
-#define FILE_PATH "../../../Web/screens/chat/reading.js"
-#include "file.h"
 #define FILE_PATH "../../../Web/screens/chat/request.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/screens/chat/rich-text.js"
