@@ -51,7 +51,6 @@ extension Mailbox {
             streams.values[$0].sender == sender && streams.keys[$0].isCopy == key.isCopy
         }
         if own.count >= most {
-            mayHaveSurplusStreams = true
             let finished = latestFirst(own.filter { streams.values[$0].isFinished })
             // Several at once, because forgetting a stream scans the whole arrival order.
             if finished.count >= most + most / 4 { forget(Array(finished.dropFirst(most)), freed: &freed) }
@@ -119,18 +118,19 @@ extension Mailbox {
     /// Finished streams beyond the limits that have not been forgotten yet, because that happens in batches. Slot
     /// copies and digests leave them out.
     public func surplusStreams(limits: MailboxLimits) -> Set<StreamKey> {
-        guard mayHaveSurplusStreams else { return [] }
-        return Set(surplus(limits: limits).map { streams.keys[$0] })
+        Set(surplus(limits: limits).map { streams.keys[$0] })
     }
 
     private func surplus(limits: MailboxLimits) -> [Int] {
         guard streams.count > 4 else { return [] }
-        var seen: [Family: Int] = [:]
-        return latestFirst(streams.values.indices.filter { streams.values[$0].isFinished }).filter { place in
-            let family = family(of: place)
-            seen[family, default: 0] += 1
-            return seen[family, default: 0] > remembered(of: family, limits: limits)
-        }
+        let finished: [Int] = streams.values.indices.filter { streams.values[$0].isFinished }
+        var excess: [Family: Int] = [:]
+        for one in finished.map(family) { excess[one, default: -remembered(of: one, limits: limits)] += 1 }
+        guard excess.values.contains(where: { $0 > 0 }) else { return [] }
+        return latestFirst(finished).reversed().filter { place in
+            excess[family(of: place), default: 0] -= 1
+            return excess[family(of: place), default: 0] >= 0
+        }.reversed()
     }
 
     /// Sorts by the time of the last message, which is the same on all owners, then by key.

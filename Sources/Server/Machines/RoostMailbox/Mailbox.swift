@@ -66,8 +66,6 @@ public struct Mailbox: Sendable {
     var people = ShareTable()
     /// Messages from groups that no device has stored, by author.
     var groups = ShareTable()
-    /// Whether some sender may have more finished streams than the limit.
-    var mayHaveSurplusStreams = false
 
     /// Oldest first. Entries of deleted messages stay until they reach the front.
     var arrivals: Deque<Arrival> = []
