@@ -254,11 +254,12 @@ package final class GroupOrderCheck: Checker {
         for index in groups.indices where violations.isEmpty { checkRefusals(of: index) }
     }
 
-    /// Nobody gets a message that got `NOT_A_MEMBER`, unless its author has come into the group again.
+    /// Nobody gets a message that got `NOT_A_MEMBER`, unless its author has come into the group again, or a rewind
+    /// has dropped its place.
     private func checkRefusals(of index: Int) {
         let group = groups[index]
         for message in group.refused {
-            guard let place = group.places[message] else { continue }
+            guard let place = group.places[message], !isStray(message, after: place, in: group) else { continue }
             let author: Int = people.first(of: message.author)
             let hasReturned: Bool = places(of: group).dropFirst().contains {
                 $0.number < place && $0.after.contains(author) && !$0.before.contains(author)
@@ -291,7 +292,7 @@ package final class GroupOrderCheck: Checker {
         for (place, item) in group.order.sorted(by: { $0.key < $1.key }) {
             guard case .event(let version, _, _, _) = item, let begin = group.changes[version]?.begin else { continue }
             let late = group.sent.filter { message, sent in
-                sent < begin && group.places[message] ?? 0 > place
+                sent < begin && group.places[message] ?? 0 > place && !isStray(message, after: 0, in: group)
                     && !group.order.contains { $0.key < place && $0.value == .message(message) }
             }
             guard let (message, sent) = late.min(by: { $0.value < $1.value }) else { continue }

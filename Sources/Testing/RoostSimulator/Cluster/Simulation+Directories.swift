@@ -52,7 +52,9 @@ extension Simulation {
         // A machine that starts for the first time remembers no other node.
         guard !nodes.occupants.contains(where: { nodes[$0].incarnation == 0 }) else { return false }
         var witnesses = 0
-        for node in nodes where node.incarnation > 0 && node.id != id && !node.isLost && !node.isRemoved {
+        // A removed node takes links until it learns of its removal.
+        for node in nodes where node.incarnation > 0 && node.id != id && !node.isLost && (!node.isRemoved || node.isUp)
+        {
             guard let bytes = node.disk.knownIncarnations else { return false }
             do throws(ByteReaderError) {
                 guard let remembered = try KnownIncarnations(decoding: bytes).incarnation(of: id),
@@ -61,7 +63,7 @@ extension Simulation {
             } catch {
                 violate(.log, "n\(node.index) cannot read what it remembers of the others: \(error)")
             }
-            witnesses += 1
+            if !node.isRemoved { witnesses += 1 }
         }
         return witnesses > 0
     }
