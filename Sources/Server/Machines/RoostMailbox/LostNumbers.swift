@@ -51,7 +51,7 @@ extension InboundStream {
         return low
     }
 
-    /// The missing numbers below and between the pending messages, ascending.
+    /// The missing numbers below and between the pending messages, and below the last lost run, ascending.
     var gaps: [LostNumbers] {
         // A group's backlog has only the numbers that somebody has missed.
         guard sender.kind != .part else { return [] }
@@ -61,6 +61,7 @@ extension InboundStream {
             if next < message.number { gaps.append(LostNumbers(from: next, upTo: message.number.previous)) }
             next = message.number.next
         }
+        if let last = lost.last, next < last.from { gaps.append(LostNumbers(from: next, upTo: last.from.previous)) }
         return gaps
     }
 

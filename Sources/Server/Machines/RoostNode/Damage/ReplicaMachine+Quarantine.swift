@@ -76,6 +76,15 @@ extension ReplicaMachine {
         }
     }
 
+    /// Ends a repair without a merge. A restart finds the damage again while its segment exists, perhaps without heads.
+    mutating func endRepair(of slot: Slot, into actions: inout [ShardAction]) {
+        repairs.noteRepaired(missing[slot].parts, of: slot)
+        let records: [ReplicaRecord] =
+            log.takeStalledMarks(of: slot, &accounts).map(\.record) + [.restored(slot, repairs.parts(of: slot))]
+        log.append(records.map { $0.logRecord(slot: slot) }, for: .marks(records), into: &actions)
+        liftQuarantine(of: slot, into: &actions)
+    }
+
     /// Forgets a slot's damage.
     mutating func liftQuarantine(of slot: Slot, into actions: inout [ShardAction]) {
         if isQuarantined(slot) { actions.append(.restored(slot)) }

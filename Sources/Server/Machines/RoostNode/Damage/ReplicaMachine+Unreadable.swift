@@ -59,13 +59,12 @@ extension ReplicaMachine {
         }
     }
 
-    func hasLostHeads(_ slot: Slot) -> Bool { missing[slot].hasLostHeads }
-
     func isBlind(_ slot: Slot) -> Bool { missing[slot].isBlind }
 
     /// Whether all that is missing is known, and all else is on disk again.
     func hasExamined(_ slot: Slot) -> Bool {
         !missing[slot].wantsReaders && !missing.isRewriting(slot) && !log.hasSuspects
+            && !bundles.rows(of: slot).contains { $0.state == .moving && missing[slot].parts.cover($0.location) }
     }
 
     /// Call it first when damage is reported. Returns whether an unreadable body is shared.
