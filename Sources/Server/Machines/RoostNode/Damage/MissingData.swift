@@ -1,5 +1,6 @@
 import RoostCore
 import RoostMessages
+import RoostRing
 import RoostServerCore
 
 /// What a replica had in the damaged parts of its log, until it is back or given up.
@@ -93,9 +94,34 @@ package struct MissingData: Sendable {
 
     mutating func forget(_ slot: Slot) { slots[slot] = nil }
 
-    mutating func noteDamagedOwner(of slot: Slot, isBlind: Bool) {
+    /// Whether a request that needs a quarantined slot's past is answered. A damaged owner answers only the repair of
+    /// another one, which reads all owners anyway. Otherwise the two would wait for each other.
+    mutating func answers(
+        _ request: ReplicaRequest, by peer: NodeID, in ring: RingTable?, acceptsCopies: Bool,
+        into actions: inout [ShardAction]
+    ) -> Bool {
+        let slot: Slot = request.slot
+        guard let token = request.kind.token else { return false }
+        // The gateway may have counted a late answer to an earlier subscription for this one.
+        if case .subscribe = request.kind { actions.reply(.stale(epoch: ring?.epoch ?? 0), token: token, to: peer) }
+        guard token.part == .restorer else { return false }
         self[slot].isDamagedElsewhere = true
-        if isBlind { self[slot].isBlindElsewhere = true }
+        if token.isOfBlindOwner { self[slot].isBlindElsewhere = true }
+        // Only the owner that can name a message can record that both have lost it, so it must end first. After a
+        // restart it would otherwise find the other one whole, and take the message for one that was never `sent`.
+        // One that cannot end by itself answers as if it were blind.
+        let canEndFirst: Bool = !self[slot].isBlind && acceptsCopies && ring?.owners(of: slot).currentCount != 1
+        if token.isOfBlindOwner, canEndFirst { return false }
+        switch request.kind {
+        case .pull, .pullChanges, .fetch, .closeGap:
+            // The asker learns of this damage before it gets the answer, so whoever ends first knows of both.
+            let notice: GatewayToken = GatewayToken.shard(0).restoring(isBlind: !canEndFirst)
+            actions.append(
+                .send(peer, .request(.init(slot: slot, version: request.version, kind: .confirm(token: notice)))))
+            return true
+        default:
+            return false
+        }
     }
 
     /// A repair ends without something that this owner may have confirmed. A gateway can still count that confirmation,

@@ -48,34 +48,6 @@ extension ReplicaMachine {
         return true
     }
 
-    /// Whether a request that needs a slot's earlier data is answered. A damaged owner answers only the repair of
-    /// another one, which reads all owners anyway. Otherwise the two would wait for each other.
-    mutating func answersFromPast(_ request: ReplicaRequest, by peer: NodeID, into actions: inout [ShardAction]) -> Bool
-    {
-        let slot: Slot = request.slot
-        guard isQuarantined(slot) else { return true }
-        guard let token = request.kind.token else { return false }
-        // The gateway may have counted a late answer to an earlier subscription for this one.
-        if case .subscribe = request.kind { actions.reply(.stale(epoch: ring?.epoch ?? 0), token: token, to: peer) }
-        guard token.part == .restorer else { return false }
-        missing.noteDamagedOwner(of: slot, isBlind: token.isOfBlindOwner)
-        // Only the owner that can name a message can record that both have lost it, so it must end first. After a
-        // restart it would otherwise find the other one whole, and take the message for one that was never `sent`.
-        // One that cannot end by itself answers as if it were blind.
-        let canEndFirst: Bool = !isBlind(slot) && acceptsCopies && ring?.owners(of: slot).currentCount != 1
-        if token.isOfBlindOwner, canEndFirst { return false }
-        switch request.kind {
-        case .pull, .pullChanges, .fetch, .closeGap:
-            // The asker learns of this damage before it gets the answer, so whoever ends first knows of both.
-            let notice: GatewayToken = GatewayToken.shard(0).restoring(isBlind: !canEndFirst)
-            actions.append(
-                .send(peer, .request(.init(slot: slot, version: request.version, kind: .confirm(token: notice)))))
-            return true
-        default:
-            return false
-        }
-    }
-
     /// Ends a repair without a merge. A restart finds the damage again while its segment exists, perhaps without heads.
     mutating func endRepair(of slot: Slot, into actions: inout [ShardAction]) {
         repairs.noteRepaired(missing[slot].parts, of: slot)

@@ -115,6 +115,19 @@ package struct LossReporter: Sendable {
         lossReports.append(report)
     }
 
+    /// Reports the losses ahead of pushed messages. An open reader's gateway sends the receipt itself, which would
+    /// overtake a report that waits for the ack.
+    mutating func releaseWithheld(pushedTo subscription: Int, of index: Int, _ accounts: AccountTable) {
+        guard accounts[index].isOpen else { return }
+        let user: Address = accounts[index].address
+        for (key, flow) in accounts[index].subscriptions[subscription].flows.sorted(by: { $0.key < $1.key }) {
+            guard let stream = accounts.stream(key, of: user) else { continue }
+            let numbers: NumberRuns = accounts.withheld(key, from: stream.sender, to: user, upTo: flow.pushed)
+            guard numbers.remaining(above: stream.deliveredUpTo) > 0 else { continue }
+            add(LossReport(mailbox: stream.sender, key: key, reader: user, numbers: numbers))
+        }
+    }
+
     /// Reports the losses that an ack is about to pass, unless they go with a ``ReceiptNotice``.
     mutating func releaseWithheld(
         passedBy ack: ReplicaRequest.Acknowledge, at index: Int, _ accounts: inout AccountTable,

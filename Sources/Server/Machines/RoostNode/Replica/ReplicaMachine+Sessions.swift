@@ -97,6 +97,7 @@ extension ReplicaMachine {
     /// Pushes the next messages to a session. If bodies must be read, the push continues when they arrive.
     mutating func pump(entry: Int, subscription: Int, fresh: FreshMessages? = nil, into actions: inout [ShardAction]) {
         let wanted: [Mailbox.DueMessage] = accounts[entry].pump(to: subscription, fresh: fresh, into: &actions)
+        if accounts[entry].hasWithheld { losses.releaseWithheld(pushedTo: subscription, of: entry, accounts) }
         guard !wanted.isEmpty else { return }
         let user: Address = accounts[entry].address
         let reader: Subscription = accounts[entry].subscriptions[subscription]

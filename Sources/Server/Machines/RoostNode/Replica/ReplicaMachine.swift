@@ -72,7 +72,10 @@ struct ReplicaMachine: Sendable {
     /// Carries out a request that has passed the version check.
     mutating func handle(_ request: ReplicaRequest, from gateway: NodeID, into actions: inout [ShardAction]) {
         let slot = request.slot
-        guard request.kind.needsNoPast || answersFromPast(request, by: gateway, into: &actions) else { return }
+        guard
+            request.kind.needsNoPast || !isQuarantined(slot)
+                || missing.answers(request, by: gateway, in: ring, acceptsCopies: acceptsCopies, into: &actions)
+        else { return }
         switch request.kind {
         case .replicate(let batch):
             store(batch, slot: slot, version: request.version, from: gateway, into: &actions)
