@@ -25,7 +25,8 @@ import { isBarred } from "./writers.js";
  *     { type: "doubt", chat: string, atMs: number } | { type: "beyondRepair", chat: string } |
  *     { type: "restored", chat: string, lostMs: number[] } | import("../session/readers.js").Answer |
  *     { type: "started" } | { type: "keepPlace", place: Place, about?: string } |
- *     { type: "read", read: any } | { type: "withdrawn", id: number } | { type: "done", key: number }} Update
+ *     { type: "read", read: any } | { type: "withdrawn", id: number } |
+ *     { type: "done" | "mayBeLost", key: number }} Update
  */
 
 const restoresMax = 16;
@@ -70,6 +71,7 @@ export class Changes {
             case "beyondRepair": return this.marks.giveUpUndelivered(update.chat);
             case "groupReceipt": return this.marks.takeGroupReceipt(update.receipt);
             case "report": return this.marks.takeReport(update);
+            case "mayBeLost": return this.own.markRestored(update.key);
             case "doubt": return this.marks.doubt(update);
             case "account": return this.marks.takeAccount(update);
             case "started": return this.marks.doubtUnchecked();

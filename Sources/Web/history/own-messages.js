@@ -40,6 +40,12 @@ export class OwnMessages {
         this.#user = user;
     }
 
+    /** @param {number} key Of an entry that a restore may have lost. */
+    async markRestored(key) {
+        const entry = await result(this.#entries.get(key));
+        if (entry) await this.#store.put({ ...entry, loss: { reason: "restored", readers: [] } });
+    }
+
     /**
      * The progress of a message of this device.
      *

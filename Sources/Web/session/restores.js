@@ -14,7 +14,8 @@ import { ticks } from "../history/ticks.js";
 /** @typedef {import("../device/state.js").Copy} Copy */
 /** @typedef {Copy & { firstAtMs: number, isDelivered: boolean }} Chosen */
 /** @typedef {import("../encryption/content.js").Content} Content */
-/** @typedef {Pick<import("../history/entry.js").Entry, "id" | "atMs" | "tick" | "loss" | "endsAtMs">} Mark */
+/** @typedef {import("../history/entry.js").Entry} Entry */
+/** @typedef {Pick<Entry, "id" | "atMs" | "tick" | "loss" | "endsAtMs" | "key" | "origin">} Mark */
 
 /**
  * @typedef {object} Past
@@ -58,15 +59,15 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
     announce(state, copies, endMs);
     tellBlocks(state);
     const hasMarked = mark(state, past, new Set(copies.map(({ id }) => id)));
-    const oldestMs = (isGuess ? [...own.values()] : []).filter(hasOneTick)
+    const oldestMs = (isGuess ? [...own.values()] : []).filter((one) => one.id !== undefined && hasOneTick(one))
         .reduce((first, { atMs }) => Math.min(first, atMs), fromMs);
     if (hasLost || hasMarked || oldestMs < fromMs || (isOwn && (isRewind || changedAtMs >= fromMs))) {
         state.changeSelf({ isRestoreNew: true, lostSinceMs: Math.min(oldestMs, backupAtMs || Infinity) });
     }
 }
 
-/** @param {Mark & { mayMark: boolean }} message Only one of this device counts. */
-const hasOneTick = ({ id, mayMark, tick, loss }) => id !== undefined && mayMark && tick === ticks.sent && !loss;
+/** @param {Mark & { mayMark: boolean }} message */
+const hasOneTick = ({ mayMark, tick, loss }) => mayMark && tick === ticks.sent && !loss;
 
 /** @param {Parameters<typeof followRestore>[1]} database @param {string} user */
 async function readHistory(database, user) {
@@ -81,7 +82,7 @@ async function readHistory(database, user) {
         if (id === undefined || (tick >= ticks.sent && !loss)) latestMs = Math.max(latestMs, atMs);
         if (author !== user) continue;
         const mayMark = (entry.type === "text" || entry.event?.event === "erased") && !entry.call && chat !== user;
-        own.set(message, { id, atMs, tick, loss, endsAtMs, mayMark, wasDoubted });
+        own.set(message, { id, atMs, tick, loss, endsAtMs, mayMark, wasDoubted, key: entry.key, origin: entry.origin });
         if (tick === ticks.sent && (!loss || loss.reason === "restored") && chat !== user && !chat.startsWith("~")) {
             awaited.set(chat, Math.max(awaited.get(chat) ?? 0, atMs));
         }
@@ -187,22 +188,24 @@ function announce(state, copies, restoredAtMs) {
 }
 
 /**
- * Notes in the history what goes again, and marks the other messages of the lost time that have one tick.
+ * Notes in the history what goes again, and marks the other messages of the lost time that have one tick. The
+ * other devices of the account do that for their own.
  *
  * @param {State} state
  * @param {Past} past
  * @param {Set<number>} repeated
  * @returns {boolean} Whether it has marked any.
  */
-function mark({ updates }, { own, isDoubted }, repeated) {
+function mark(state, { own, isDoubted }, repeated) {
+    const [updates, others] = [state.updates, state.readers(state.user).map(({ device }) => `${device}`)];
     let hasMarked = false;
     for (const message of own.values()) {
-        const { id, atMs, wasDoubted } = message;
-        if (id === undefined) continue;
-        if (repeated.has(id)) {
+        const { id, atMs, wasDoubted, key, origin } = message;
+        if (id === undefined && others.includes(origin?.[0] ?? "")) continue;
+        if (id !== undefined && repeated.has(id)) {
             updates.push({ type: "progress", id, fields: { isDoubted: wasDoubted || isDoubted(atMs) } });
         } else if (hasOneTick(message) && isDoubted(atMs)) {
-            updates.push({ type: "progress", id, fields: { loss: { reason: "restored", readers: [] } } });
+            updates.push({ type: "mayBeLost", key });
             hasMarked = true;
         }
     }

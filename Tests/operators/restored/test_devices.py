@@ -56,6 +56,20 @@ def restore(service):
     service.wait_until_ready()
 
 
+def test_the_message_of_a_removed_device_is_marked(service):
+    ada, bob, laptop = meet(service)
+    ada.leave()
+    save(service)
+    write(laptop, "ada", "Orphan", bob)
+    laptop.enter("/devices")
+    device = laptop.see(r"(\d+): .*this device")[1]
+    laptop.leave()
+    bob.enter(f"/remove-device {device}", PASSWORD)
+    bob.leave()
+    restore(service)
+    Terminal(service, "bob").has("ada", "Orphan", "may have lost it")
+
+
 @pytest.mark.parametrize("is_away", [False, True])
 def test_both_refuse_what_a_block_has_dropped(service, is_away):
     ada, bob, laptop = meet(service)

@@ -105,7 +105,7 @@ scenario("sending again: only a device that may have missed a lost time doubts e
         await restore(alice, [early, ...later], { backupAtMs, restoredAtMs: 60 * day + 1, generation });
         const updates = alice.updates.slice(count);
         same(updates.filter(({ type }) => type === "doubt").map(({ chat }) => chat), ["bob"]);
-        if (updates.some(({ fields }) => fields?.loss)) return "marked";
+        if (updates.some(({ type }) => type === "mayBeLost")) return "marked";
         return alice.device.state.self.isRestoreNew ? "told" : "nothing";
     };
     same(await follow(40 * day, 1), "nothing");
@@ -116,6 +116,14 @@ scenario("sending again: only a device that may have missed a lost time doubts e
     same(await follow(30 * day + 1, 1), "marked");
     same(await follow(0, 1), "nothing");
     same(await follow(0, 2), "marked");
+});
+
+scenario("sending again: the messages of a device that is gone are marked, but not those of a listed one", async () => {
+    const [alice] = await signUp("alice");
+    const { device } = (await link(alice)).device.state.own;
+    const own = { author: alice.name, chat: "bob", tick: ticks.sent, type: "text", atMs: 1 };
+    await restore(alice, [`${device}`, "7"].map((id, key) => ({ ...own, key, message: id, origin: [id, "1", 1] })));
+    same(alice.updates.flatMap(({ type, key }) => (type === "mayBeLost" ? key : [])), [1]);
 });
 
 scenario("sending again: a reader refuses only what was sent during a block", async () => {

@@ -31,8 +31,9 @@ struct Resends {
 
     init(_ history: History) { self.history = history }
 
-    /// Chooses what goes again, and marks the other messages of the `doubted` time that have one tick.
-    func choose(from kept: [KeptMessage], doubted: ClosedRange<Int64>) throws -> Choice {
+    /// Chooses what goes again, and marks the other messages of the `doubted` time that have one tick. The other
+    /// `devices` of the account do that for their own.
+    func choose(from kept: [KeptMessage], devices: [DeviceID], doubted: ClosedRange<Int64>) throws -> Choice {
         var choice: Choice = Choice()
         // A change has no tick. It has arrived if a later message has.
         var reached: Set<Address> = []
@@ -59,9 +60,13 @@ struct Resends {
                 choice.hasLost = true
             }
         }
-        let sql: String = "SELECT hash FROM message WHERE status = ? AND isLocal AND time BETWEEN ? AND ?"
+        let sql: String = "SELECT hash, isLocal, sentOn FROM message WHERE status = ? AND time BETWEEN ? AND ?"
         for row in try history.rows(sql, [Resends.sent, doubted.lowerBound, doubted.upperBound]) {
             guard let hash = MessageID(column: row[0]), !choice.messages.contains(hash) else { continue }
+            let stream: String = row["sentOn"] ?? ""
+            guard row["isLocal"] as Bool || !devices.contains(where: { stream.hasPrefix("\($0.rawValue):") }) else {
+                continue
+            }
             if try mark(hash, within: doubted) { choice.hasLost = true }
         }
         return choice

@@ -102,7 +102,8 @@ struct Restores {
         for time in new {
             guard let doubted = time.doubted else { continue }
             let choice: Resends.Choice = try Resends(history).choose(
-                from: machine?.encryption.keptMessages ?? [], doubted: doubted)
+                from: machine?.encryption.keptMessages ?? [],
+                devices: machine?.encryption.keys.ownChain.devices.map(\.id) ?? [], doubted: doubted)
             machine?.sendAgain(choice.messages, behind: choice.turns(restoredAt: doubted.upperBound))
             let isGuess: Bool = doubted.lowerBound != time.start
             hasLost =
