@@ -51,7 +51,7 @@ extension InboundStream {
         return low
     }
 
-    /// The missing numbers below and between the pending messages, and below the last lost run, ascending.
+    /// The missing numbers below and between the pending messages, ascending.
     var gaps: [LostNumbers] {
         // A group's backlog has only the numbers that somebody has missed.
         guard sender.kind != .part else { return [] }
@@ -61,8 +61,14 @@ extension InboundStream {
             if next < message.number { gaps.append(LostNumbers(from: next, upTo: message.number.previous)) }
             next = message.number.next
         }
-        if let last = lost.last, next < last.from { gaps.append(LostNumbers(from: next, upTo: last.from.previous)) }
         return gaps
+    }
+
+    /// The numbers between the last message and a later lost run. The next message would wait for them.
+    var lastGap: LostNumbers? {
+        let next: StreamNumber = max(goneUpTo, fullyAckedUpTo, pending.last?.number ?? 0).next
+        guard sender.kind != .part, let last = lost.last, next < last.from else { return nil }
+        return LostNumbers(from: next, upTo: last.from.previous)
     }
 
     /// Whether none of these numbers is here, or was.

@@ -26,7 +26,7 @@ extension Mailbox {
         for key in streams.keys.sorted() {
             guard let stream = streams[key] else { continue }
             var known = stream.lost.reduce(0) { $0 + $1.count }
-            for gap in stream.gaps {
+            for gap in stream.gaps + [stream.lastGap].compactMap({ $0 }) {
                 guard let run = lose(key, from: stream.sender, gap, freed: &freed) else { continue }
                 let all: UInt64 = streams[key]?.lost.reduce(0) { $0 + $1.count } ?? 0
                 runs.append((key, stream.sender, run, all - exchange(&known, with: all)))

@@ -21,6 +21,8 @@ package struct MissingData: Sendable {
         var accounts: [Address] = []
         /// Whether records are gone of which nothing is known.
         var hasLostHeads: Bool = false
+        /// Whether an unreadable bundle would make a start skip earlier records.
+        var hidesRecords: Bool = false
         /// Whether another owner's copy is damaged at the same time, and whether that owner is blind.
         fileprivate(set) var isDamagedElsewhere: Bool = false
         fileprivate(set) var isBlindElsewhere: Bool = false

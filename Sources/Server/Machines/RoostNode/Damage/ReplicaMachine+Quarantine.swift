@@ -48,13 +48,14 @@ extension ReplicaMachine {
         return true
     }
 
-    /// Ends a repair without a merge. A restart finds the damage again while its segment exists, perhaps without heads.
+    /// Ends the repair of a whole slot. A restart finds the damage again while its segment exists, perhaps blindly.
     mutating func endRepair(of slot: Slot, into actions: inout [ShardAction]) {
+        defer { liftQuarantine(of: slot, into: &actions) }
+        guard !missing[slot].hidesRecords else { return }
         repairs.noteRepaired(missing[slot].parts, of: slot)
         let records: [ReplicaRecord] =
             log.takeStalledMarks(of: slot, &accounts).map(\.record) + [.restored(slot, repairs.parts(of: slot))]
         log.append(records.map { $0.logRecord(slot: slot) }, for: .marks(records), into: &actions)
-        liftQuarantine(of: slot, into: &actions)
     }
 
     /// Forgets a slot's damage.

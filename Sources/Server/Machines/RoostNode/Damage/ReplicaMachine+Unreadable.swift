@@ -19,6 +19,7 @@ extension ReplicaMachine {
                 accounts.cache.residents[whole]?.abandoned.last(where: damage.parts.cover) ?? bundle
             // A start would skip the earlier records that a bundle refers to, so they are copied again if possible.
             let skipped: LogLocation? = ring?.owners(of: slot).count == 1 ? nil : hiding
+            if hiding != nil { missing[slot].hidesRecords = true }
             forgetMessages(of: Whole(of: whole, in: slot)) { at in
                 guard at.rangeInBundle == nil else { return bundle != nil || skipped != nil }
                 return damage.parts.cover(at) || skipped.map { at < $0 } == true
@@ -58,6 +59,8 @@ extension ReplicaMachine {
             _ = admit(.inspect(whole.address), about: [whole], into: &actions)
         }
     }
+
+    func hasLostHeads(_ slot: Slot) -> Bool { missing[slot].hasLostHeads }
 
     func isBlind(_ slot: Slot) -> Bool { missing[slot].isBlind }
 

@@ -47,7 +47,9 @@ struct SlotRepairs: Sendable {
         let owners: Owners = ring.owners(of: slot)
         guard owners.count == 1 else { return owners.isCurrent(node) ? .needsCopies : .goesOn }
         guard replica.giveUpMissing(of: slot, hasReadAll: true, into: &actions) else { return wait(slot) }
-        replica.endRepair(of: slot, into: &actions)
+        // A restart finds the damage again while its segment exists, and must not rewind once more.
+        if replica.hasLostHeads(slot) { replica.endMerge(of: slot, version: ring.version(of: slot), into: &actions) }
+        replica.liftQuarantine(of: slot, into: &actions)
         return .goesOn
     }
 
