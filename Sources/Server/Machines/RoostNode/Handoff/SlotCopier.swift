@@ -202,18 +202,18 @@ struct SlotCopier: Sendable {
         case .asking, .ending: return
         }
         merge.skip { silences[$0]?.isGone == true }
+        if merge.purpose == .restore, merge.needed == 0, !replica.isLoggingCopies(of: merge.slot) {
+            // The refusers' logs may still be writing the messages.
+            if merge.returnToRefusers() { return merge.step = .waiting(until: now + SlotCopier.timeout) }
+            let gaps: [Gap] = replica.gapsToGiveUp(in: merge.slot, hasReadAll: !merge.hasSkippedSource)
+            merge.askForPromises(gaps, except: withoutPromises)
+        }
         guard merge.needed > 0 else {
             guard !replica.isLoggingCopies(of: merge.slot) else { return merge.step = .logging }
-            if merge.purpose == .restore {
-                let (slot, hasReadAll): (Slot, Bool) = (merge.slot, !merge.hasSkippedSource)
-                merge.step = .waiting(until: now)
-                merge.secure(
-                    replica.gapsToGiveUp(in: slot, hasReadAll: hasReadAll), except: withoutPromises,
-                    readsAgainAt: now + SlotCopier.timeout)
-                guard merge.needed == 0, replica.giveUpMissing(of: slot, hasReadAll: hasReadAll, into: &actions) else {
-                    return
-                }
-            }
+            guard
+                merge.purpose != .restore
+                    || replica.giveUpMissing(of: merge.slot, hasReadAll: !merge.hasSkippedSource, into: &actions)
+            else { return merge.step = .waiting(until: now) }
             merge.step = .ending
             return replica.endMerge(of: merge.slot, version: merge.version, into: &actions)
         }

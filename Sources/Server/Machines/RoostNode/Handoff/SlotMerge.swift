@@ -108,17 +108,20 @@ struct SlotMerge: Sendable {
         needed -= 1
     }
 
-    /// Call it when no source is needed. A sender may repeat a missing message after the sources were read, and get
-    /// `sent`. So they must promise to refuse what the repair gives up. One that refuses to promise is read again.
-    /// If that brings nothing, it runs release 0.7 or has no room, and the repair goes on without its promise.
-    mutating func secure(_ missing: [Gap], except older: Set<NodeID>, readsAgainAt time: Instant) {
-        if let refusers = promising.take()?.refusers, !refusers.isEmpty {
-            (cursors, step) = ([:], .waiting(until: time))
-            return visit(finished.filter(refusers.contains))
-        }
+    /// A sender may repeat a missing message after the sources were read, and get `sent`. So they must promise to
+    /// refuse what the repair gives up. They are asked once for the same gaps: release 0.7 may never promise them.
+    mutating func askForPromises(_ missing: [Gap], except older: Set<NodeID>) {
         guard !missing.isEmpty, missing != gaps else { return }
         (promising, gaps) = (([:], []), missing)
         visit(finished.filter { !older.contains($0) })
+    }
+
+    /// Ends a round of promises. Returns whether some sources have refused, and are read again.
+    mutating func returnToRefusers() -> Bool {
+        guard let refusers = promising.take()?.refusers, !refusers.isEmpty else { return false }
+        cursors = [:]
+        visit(finished.filter(refusers.contains))
+        return true
     }
 
     private mutating func visit(_ nodes: [NodeID]) {
