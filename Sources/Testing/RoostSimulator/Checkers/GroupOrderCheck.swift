@@ -258,7 +258,8 @@ package final class GroupOrderCheck: Checker {
     /// has dropped its place.
     private func checkRefusals(of index: Int) {
         let group = groups[index]
-        for message in group.refused {
+        // A client may send it again once it is a member.
+        for message in group.refused where group.sent[message] == nil {
             guard let place = group.places[message], !isStray(message, after: place, in: group) else { continue }
             let author: Int = people.first(of: message.author)
             let hasReturned: Bool = places(of: group).dropFirst().contains {

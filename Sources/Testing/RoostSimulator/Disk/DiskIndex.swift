@@ -137,7 +137,10 @@ package struct DiskIndex: Sendable {
         for (whole, all) in bundles {
             for place in all.indices where isHit(all[place].location) {
                 bundles[whole]?[place].messages = [:]
-                for key in all[place].registers.keys { bundles[whole]?[place].registers[key]?.isFormer = true }
+                // The node knows nothing of the earlier bundles, which this one has superseded.
+                for old in 0...place {
+                    for key in all[old].registers.keys { bundles[whole]?[old].registers[key]?.isFormer = true }
+                }
             }
         }
     }
