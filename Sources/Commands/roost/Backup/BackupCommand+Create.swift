@@ -8,7 +8,8 @@ import RoostTransport
 
 extension BackupCommand {
     struct Create: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Add a backup to a target, and delete the oldest.")
+        static let configuration = CommandConfiguration(
+            commandName: "create", abstract: "Add a backup to a target, and delete the oldest.")
         /// With much more, a backup on a busy host would take hours.
         private static let niceness: Int32 = 5
         /// Guesses at a command, which must not become folders full of secrets.

@@ -5,6 +5,7 @@ import RoostOperator
 extension BackupCommand {
     struct Prune: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "prune",
             abstract: "Delete older backups, also on a full target. Later runs keep as many as before.",
             discussion: """
                 It first reads the newest whole backups that stay. It exits with 2 if it finds damage, if a backup \

@@ -4,6 +4,7 @@ import RoostOverview
 extension BackupCommand {
     struct Unfollow: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "unfollow",
             abstract: "End the warning about a follower that you have stopped for good. It deletes nothing.")
 
         @OptionGroup var node: NodeOption

@@ -5,6 +5,7 @@ import RoostOverview
 extension BackupCommand {
     struct Verify: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "verify",
             abstract: "Read all backups of a target, and name each file that is unusable. It needs no cluster.",
             discussion: """
                 If it finds damage and reaches the cluster that writes to this target, roost status shows the damage, \

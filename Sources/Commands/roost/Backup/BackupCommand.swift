@@ -21,7 +21,8 @@ struct BackupCommand: AsyncParsableCommand {
         subcommands: [Create.self, Verify.self, List.self, Prune.self, Unfollow.self], defaultSubcommand: Create.self)
 
     struct List: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "List the backups of a target. It checks no data.")
+        static let configuration = CommandConfiguration(
+            commandName: "list", abstract: "List the backups of a target. It checks no data.")
 
         @OptionGroup var options: TargetOptions
 

@@ -54,7 +54,7 @@ struct RecoveryCommand: AsyncParsableCommand {
 
     struct List: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
-            abstract: "List the backups, in the order in which their devices were linked.")
+            commandName: "list", abstract: "List the backups, in the order in which their devices were linked.")
         @OptionGroup var options: Options
         @Flag(help: "Also those that were removed lately. Their code comes from standard input or a prompt.")
         var retired: Bool = false
@@ -75,6 +75,7 @@ struct RecoveryCommand: AsyncParsableCommand {
 
     struct Confirm: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "confirm",
             abstract: "Save this device's chats for the code that you have made on another one.",
             discussion: "The code comes from standard input or a prompt.")
         @OptionGroup var options: Options
@@ -99,6 +100,7 @@ struct RecoveryCommand: AsyncParsableCommand {
 
     struct TakeOver: AsyncParsableCommand {
         static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "take-over",
             abstract: "On a linked device: add the chats of other devices' backups, and of retired ones.",
             discussion: """
                 The code comes from standard input or a prompt. It can be an earlier one, also of an earlier identity: \
@@ -132,7 +134,8 @@ struct RecoveryCommand: AsyncParsableCommand {
     }
 
     struct Status: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Show when this device saved its backup.")
+        static let configuration = CommandConfiguration(
+            commandName: "status", abstract: "Show when this device saved its backup.")
         @OptionGroup var options: Options
 
         func run() async throws {
@@ -146,7 +149,8 @@ struct RecoveryCommand: AsyncParsableCommand {
     }
 
     struct New: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Print a new code. An earlier one stops working.")
+        static let configuration = CommandConfiguration(
+            commandName: "new", abstract: "Print a new code. An earlier one stops working.")
         @OptionGroup var options: Options
 
         func run() async throws {
@@ -160,7 +164,7 @@ struct RecoveryCommand: AsyncParsableCommand {
     }
 
     struct Save: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Check and save the backup now.")
+        static let configuration = CommandConfiguration(commandName: "save", abstract: "Check and save the backup now.")
         @OptionGroup var options: Options
 
         func run() async throws { try await options.run { try await Save.save($0) } }
@@ -176,7 +180,7 @@ struct RecoveryCommand: AsyncParsableCommand {
 
     struct Use: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Bring your account to this device.",
+            commandName: "use", abstract: "Bring your account to this device.",
             discussion:
                 "The code comes from standard input or a prompt. The password that you give becomes your new one.")
         @OptionGroup var options: Options
@@ -243,7 +247,8 @@ struct RecoveryCommand: AsyncParsableCommand {
     }
 
     struct Off: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "End the code. The backups go after 14 days.")
+        static let configuration = CommandConfiguration(
+            commandName: "off", abstract: "End the code. The backups go after 14 days.")
         @OptionGroup var options: Options
 
         func run() async throws {

@@ -4,7 +4,8 @@ import RoostClient
 
 extension DemoCommand {
     struct Travel: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Let a new user travel to another region.")
+        static let configuration = CommandConfiguration(
+            commandName: "travel", abstract: "Let a new user travel to another region.")
 
         @Argument(help: "The name of the region to visit.")
         var away: String

@@ -27,7 +27,8 @@ struct DemoCommand: AsyncParsableCommand {
     }
 
     struct Talk: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Run a short conversation between two new users.")
+        static let configuration = CommandConfiguration(
+            commandName: "talk", abstract: "Run a short conversation between two new users.")
 
         @OptionGroup var nodes: Nodes
 
@@ -58,6 +59,7 @@ struct DemoCommand: AsyncParsableCommand {
 
     struct Host: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "host",
             abstract: "Greet a user as soon as they have logged in, and answer messages until stopped.")
 
         @Argument(help: "The user to greet.")

@@ -31,7 +31,8 @@ struct MediaCommand: AsyncParsableCommand {
     }
 
     struct Put: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Upload a file and print its name.")
+        static let configuration = CommandConfiguration(
+            commandName: "put", abstract: "Upload a file and print its name.")
 
         @OptionGroup var access: Access
         @Option(help: "How many days the nodes keep the file. (default: the longest time that they allow)")
@@ -48,7 +49,8 @@ struct MediaCommand: AsyncParsableCommand {
     }
 
     struct Get: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Download a file. Nothing is overwritten.")
+        static let configuration = CommandConfiguration(
+            commandName: "get", abstract: "Download a file. Nothing is overwritten.")
 
         @OptionGroup var access: Access
         @Argument(help: "The name that `roost media put` has printed.")

@@ -11,6 +11,7 @@ struct CertificateCommand: AsyncParsableCommand {
     /// `roost certificate status`
     struct Status: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "status",
             abstract: "Show the certificate, the next order and the last failure. Exits with 1 if something is wrong.")
 
         @OptionGroup var node: NodeOption
@@ -27,7 +28,7 @@ struct CertificateCommand: AsyncParsableCommand {
     /// `roost certificate renew`
     struct Renew: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Order a certificate now, and wait for it. Exits with 1 if none arrives.",
+            commandName: "renew", abstract: "Order a certificate now, and wait for it. Exits with 1 if none arrives.",
             discussion:
                 "The nodes renew and retry by themselves. Use this after you have mended the cause of a failure.")
 

@@ -47,7 +47,8 @@ struct KeyCommand: ParsableCommand {
     }
 
     struct New: ParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Create a file with a random key.")
+        static let configuration = CommandConfiguration(
+            commandName: "new", abstract: "Create a file with a random key.")
         @OptionGroup var options: Options
 
         func run() throws {
@@ -59,7 +60,7 @@ struct KeyCommand: ParsableCommand {
 
     struct Show: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "List the ids of a file's keys, the active one first.")
+            commandName: "show", abstract: "List the ids of a file's keys, the active one first.")
         @OptionGroup var options: Options
 
         func run() throws {
@@ -68,7 +69,8 @@ struct KeyCommand: ParsableCommand {
     }
 
     struct Add: ParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Add a random key, which is not active yet.")
+        static let configuration = CommandConfiguration(
+            commandName: "add", abstract: "Add a random key, which is not active yet.")
         @OptionGroup var options: Options
         @Option(help: ArgumentHelp("Add the active key of this file instead, as regions need.", valueName: "file"))
         var from: String?
@@ -83,7 +85,7 @@ struct KeyCommand: ParsableCommand {
     }
 
     struct Use: ParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Make a key the active one.")
+        static let configuration = CommandConfiguration(commandName: "use", abstract: "Make a key the active one.")
         @OptionGroup var options: Options
         @Argument(help: "The id of the key.")
         var id: String
@@ -103,7 +105,7 @@ struct KeyCommand: ParsableCommand {
 
     struct Remove: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Remove a key that is not active.",
+            commandName: "remove", abstract: "Remove a key that is not active.",
             discussion: "The key moves to FILE.ID.removed, because data that it has encrypted is lost without it.")
         @OptionGroup var options: Options
         @Argument(help: "The id of the key.")

@@ -16,7 +16,7 @@ struct UpgradeCommand: AsyncParsableCommand {
     /// `roost upgrade status`
     struct Status: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Show the versions of the cluster and its members, and the next step.")
+            commandName: "status", abstract: "Show the versions of the cluster and its members, and the next step.")
 
         @OptionGroup var node: NodeOption
         @Flag(help: "Print JSON.")
@@ -32,6 +32,7 @@ struct UpgradeCommand: AsyncParsableCommand {
     /// `roost upgrade finalize`
     struct Finalize: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
+            commandName: "finalize",
             abstract: "Raise the cluster's version to the highest that all members support. This cannot be undone.")
 
         private struct Outcome: Encodable {

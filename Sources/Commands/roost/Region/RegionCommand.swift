@@ -16,7 +16,8 @@ struct RegionCommand: AsyncParsableCommand {
 
     /// `roost region list`
     struct List: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "List the regions, and ask each of them.")
+        static let configuration = CommandConfiguration(
+            commandName: "list", abstract: "List the regions, and ask each of them.")
 
         @OptionGroup var node: NodeOption
         @Flag(help: "Print JSON.")
@@ -33,7 +34,7 @@ struct RegionCommand: AsyncParsableCommand {
     /// `roost region link`
     struct Link: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Add another cluster as a region. Both may have users.",
+            commandName: "link", abstract: "Add another cluster as a region. Both may have users.",
             discussion: """
                 The command shows a plan first. If it is interrupted, run it again.
 
@@ -92,7 +93,7 @@ struct RegionCommand: AsyncParsableCommand {
     /// `roost region unlink`
     struct Unlink: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Give up regions that are gone for good.",
+            commandName: "unlink", abstract: "Give up regions that are gone for good.",
             discussion: """
                 If a lost region has a backup, do not unlink it: restore it, and link the new cluster. Empty a region \
                 that works with `roost region close` first.
