@@ -132,6 +132,8 @@ export const inParts = (items, size) =>
  * @property {number[]} [lostMs] The time from the server's last restored backup to its restore.
  * @property {boolean} [isRestoreNew] A restore has lost something, and the person has not read of it yet.
  * @property {number} [lostSinceMs] The start of that loss.
+ * @property {number[][]} [doubtedMs] The times that restores may have lost.
+ * @property {string} [orphansMarkedFor]
  * @property {{ restoredAtMs: number, generation?: number }[]} [restores] Those of any region that it has followed.
  * @property {number} [changedAtMs] When this device last changed the account, its devices or its groups.
  * @property {Block[]} [blocks] Those of the account, oldest first. One without a length only ends others.

@@ -43,7 +43,7 @@ export class OwnMessages {
     /** @param {number} key Of an entry that a restore may have lost. */
     async markRestored(key) {
         const entry = await result(this.#entries.get(key));
-        if (entry) await this.#store.put({ ...entry, loss: { reason: "restored", readers: [] } });
+        if (entry?.tick === ticks.sent) await this.#store.put({ ...entry, loss: { reason: "restored", readers: [] } });
     }
 
     /**

@@ -47,6 +47,9 @@ export async function lead({ account, database, api, node, share, term, socket, 
     await database.claim(term.id);
     const records = await loadRecords(database, term.id, () => share({ type: "keysLost" }));
     const device = await Device.open(account, records, systemRandomness);
+    // A browser may remember that an address has failed.
+    const loadRestores = async () => (restores ??= await import("./restores.js")
+        .catch(() => import(`./restores.js#${Date.now()}`)).catch(fail));
     const connection = new Connection({
         device, api, node, socket,
         async prepare(welcome) {
@@ -56,9 +59,7 @@ export async function lead({ account, database, api, node, share, term, socket, 
             // Nodes of release 0.7 name only the own home.
             for (const time of welcome.lostTimes ?? [welcome]) {
                 if (ends.includes(time.restoredAtMs ?? 0)) continue;
-                // A browser may remember that an address has failed.
-                restores ??= await import("./restores.js").catch(() => import(`./restores.js#${Date.now()}`))
-                    .catch(fail);
+                await loadRestores();
                 if (!restores) return false;
                 await restores.followRestore(device, database, time, time.restoredAtMs === welcome.restoredAtMs);
             }
@@ -75,6 +76,9 @@ export async function lead({ account, database, api, node, share, term, socket, 
             }
             if (action.type === "drained" || (action.type === "trust" && action.trust.repairs)) {
                 repairs = repairs.then(() => commands.repairGroups()).catch(fail);
+            }
+            if (device.state.self.doubtedMs && (action.type === "drained" || action.type === "trust")) {
+                void loadRestores().then(() => connection.do(({ state }) => restores?.markOrphans(state, database)));
             }
             if (action.type === "reconnect") database.isReplaced().then((is) => is && term.end(), () => {});
             if (action.type !== "stop") return share(action);

@@ -52,6 +52,7 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
     const isGuess = isRewind || isOfGoneRegion || (generation > 1 && heardUpToMs < backupAtMs);
     // Without a known start, it doubts the time for which it kept copies.
     const fromMs = isGuess ? heardUpToMs - copyLifetimeMs : backupAtMs;
+    state.changeSelf({ doubtedMs: [...(state.self.doubtedMs ?? []), [fromMs, endMs]].slice(-knownMax) });
     /** @type {Past} */
     const past = { own, lifetimes, isDoubted: (atMs) => fromMs <= atMs && atMs <= endMs };
     const { copies, hasLost } = choose(state, past, fromMs);
@@ -64,6 +65,27 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
     if (hasLost || hasMarked || oldestMs < fromMs || (isOwn && (isRewind || changedAtMs >= fromMs))) {
         state.changeSelf({ isRestoreNew: true, lostSinceMs: Math.min(oldestMs, backupAtMs || Infinity) });
     }
+}
+
+/**
+ * Marks the messages of the lost times whose devices are gone. The listed ones send theirs again.
+ *
+ * @param {State} state
+ * @param {Parameters<typeof followRestore>[1]} database
+ */
+export async function markOrphans(state, database) {
+    const [times, devices] = [state.self.doubtedMs ?? [], state.contacts.get(state.user)?.chain.devices];
+    const listed = [...(devices?.keys() ?? [])].map(String);
+    // It reads the whole history.
+    const orphansMarkedFor = `${times.at(-1)} ${listed}`;
+    if (!state.isListed || state.link.drainedAtMs === undefined) return;
+    if (orphansMarkedFor === state.self.orphansMarkedFor) return;
+    for (const message of (await readHistory(database, state.user)).own.values()) {
+        const { id, key, atMs, origin } = message;
+        if (id !== undefined || !hasOneTick(message) || listed.includes(origin?.[0] ?? "")) continue;
+        if (times.some(([from, to]) => from <= atMs && atMs <= to)) state.updates.push({ type: "mayBeLost", key });
+    }
+    state.changeSelf({ orphansMarkedFor });
 }
 
 /** @param {Mark & { mayMark: boolean }} message */
@@ -188,21 +210,19 @@ function announce(state, copies, restoredAtMs) {
 }
 
 /**
- * Notes in the history what goes again, and marks the other messages of the lost time that have one tick. The
- * other devices of the account do that for their own.
+ * Notes in the history what goes again, and marks the other messages of the lost time that have one tick.
  *
  * @param {State} state
  * @param {Past} past
  * @param {Set<number>} repeated
  * @returns {boolean} Whether it has marked any.
  */
-function mark(state, { own, isDoubted }, repeated) {
-    const [updates, others] = [state.updates, state.readers(state.user).map(({ device }) => `${device}`)];
+function mark({ updates }, { own, isDoubted }, repeated) {
     let hasMarked = false;
     for (const message of own.values()) {
-        const { id, atMs, wasDoubted, key, origin } = message;
-        if (id === undefined && others.includes(origin?.[0] ?? "")) continue;
-        if (id !== undefined && repeated.has(id)) {
+        const { id, atMs, wasDoubted, key } = message;
+        if (id === undefined) continue;
+        if (repeated.has(id)) {
             updates.push({ type: "progress", id, fields: { isDoubted: wasDoubted || isDoubted(atMs) } });
         } else if (hasOneTick(message) && isDoubted(atMs)) {
             updates.push({ type: "mayBeLost", key });

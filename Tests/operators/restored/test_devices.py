@@ -56,7 +56,8 @@ def restore(service):
     service.wait_until_ready()
 
 
-def test_the_message_of_a_removed_device_is_marked(service):
+@pytest.mark.parametrize("is_removed_first", [False, True])
+def test_the_message_of_a_removed_device_is_marked(service, is_removed_first):
     ada, bob, laptop = meet(service)
     ada.leave()
     save(service)
@@ -64,10 +65,16 @@ def test_the_message_of_a_removed_device_is_marked(service):
     laptop.enter("/devices")
     device = laptop.see(r"(\d+): .*this device")[1]
     laptop.leave()
-    bob.enter(f"/remove-device {device}", PASSWORD)
+    if is_removed_first:
+        bob.enter(f"/remove-device {device}", PASSWORD)
     bob.leave()
     restore(service)
-    Terminal(service, "bob").has("ada", "Orphan", "may have lost it")
+    bob = Terminal(service, "bob")
+    if not is_removed_first:
+        write(bob, "bob", "Back")
+        assert "may have lost" not in "".join(bob.history("ada"))
+        bob.enter(f"/remove-device {device}", PASSWORD)
+    bob.has("ada", "Orphan", "may have lost it")
 
 
 @pytest.mark.parametrize("is_away", [False, True])

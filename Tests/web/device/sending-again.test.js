@@ -6,9 +6,9 @@ import { write } from "../../../Sources/Web/device/drafts.js";
 import { forget } from "../../../Sources/Web/device/repair.js";
 import { day } from "../../../Sources/Web/device/state.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
-import { followRestore } from "../../../Sources/Web/session/restores.js";
+import { followRestore, markOrphans } from "../../../Sources/Web/session/restores.js";
 import { password } from "../person.js";
-import { same } from "../suite.js";
+import { load, same } from "../suite.js";
 import { link, logIn, rest, scenario, signUp, tell, until } from "./world.js";
 
 /**
@@ -122,8 +122,20 @@ scenario("sending again: the messages of a device that is gone are marked, but n
     const [alice] = await signUp("alice");
     const { device } = (await link(alice)).device.state.own;
     const own = { author: alice.name, chat: "bob", tick: ticks.sent, type: "text", atMs: 1 };
-    await restore(alice, [`${device}`, "7"].map((id, key) => ({ ...own, key, message: id, origin: [id, "1", 1] })));
-    same(alice.updates.flatMap(({ type, key }) => (type === "mayBeLost" ? key : [])), [1]);
+    const entries = [`${device}`, "7"].map((id, key) => ({ ...own, key, message: id, origin: [id, "1", 1] }));
+    const history = /** @type {any} */ ({ async *everyEntry() { yield* entries; }, chats: async () => [] });
+    const marked = async () => {
+        await alice.connection.ask(({ state }) => markOrphans(state, history));
+        return alice.updates.splice(0).flatMap(({ type, key }) => (type === "mayBeLost" ? key : []));
+    };
+    await restore(alice);
+    const sample = await load("../released/records/browser-orphans");
+    same(alice.device.state.self.doubtedMs, sample.doubtedMs);
+    await alice.connection.ask(({ state }) => state.changeSelf(sample));
+    same([await marked(), await marked()], [[1], []]);
+    await alice.commands.removeDevice(`${device}`, password);
+    await rest(alice);
+    same(await marked(), [0, 1]);
 });
 
 scenario("sending again: a reader refuses only what was sent during a block", async () => {

@@ -31,9 +31,8 @@ struct Resends {
 
     init(_ history: History) { self.history = history }
 
-    /// Chooses what goes again, and marks the other messages of the `doubted` time that have one tick. The other
-    /// `devices` of the account do that for their own.
-    func choose(from kept: [KeptMessage], devices: [DeviceID], doubted: ClosedRange<Int64>) throws -> Choice {
+    /// Chooses what goes again, and marks the other messages of the `doubted` time that have one tick.
+    func choose(from kept: [KeptMessage], doubted: ClosedRange<Int64>) throws -> Choice {
         var choice: Choice = Choice()
         // A change has no tick. It has arrived if a later message has.
         var reached: Set<Address> = []
@@ -60,13 +59,9 @@ struct Resends {
                 choice.hasLost = true
             }
         }
-        let sql: String = "SELECT hash, isLocal, sentOn FROM message WHERE status = ? AND time BETWEEN ? AND ?"
+        let sql: String = "SELECT hash FROM message WHERE status = ? AND isLocal AND time BETWEEN ? AND ?"
         for row in try history.rows(sql, [Resends.sent, doubted.lowerBound, doubted.upperBound]) {
             guard let hash = MessageID(column: row[0]), !choice.messages.contains(hash) else { continue }
-            let stream: String = row["sentOn"] ?? ""
-            guard row["isLocal"] as Bool || !devices.contains(where: { stream.hasPrefix("\($0.rawValue):") }) else {
-                continue
-            }
             if try mark(hash, within: doubted) { choice.hasLost = true }
         }
         return choice
@@ -109,6 +104,17 @@ struct Resends {
     }
 
     // MARK: The mark
+
+    /// Marks the messages of this time whose devices are gone. The `listed` ones send theirs again.
+    func markOrphans(within time: ClosedRange<Int64>, listed: [DeviceID]) throws {
+        let sql: String = "SELECT hash, sentOn FROM message WHERE status = ? AND NOT isLocal AND time BETWEEN ? AND ?"
+        for row in try history.rows(sql, [Resends.sent, time.lowerBound, time.upperBound]) {
+            let stream: String = row["sentOn"] ?? ""
+            guard let hash = MessageID(column: row[0]), !listed.contains(where: { stream.hasPrefix("\($0):") })
+            else { continue }
+            try mark(hash, within: time)
+        }
+    }
 
     /// Returns whether the message has got the mark.
     @discardableResult

@@ -85,6 +85,14 @@ struct Restores {
         if hasLost { try history.tell(.databaseRestored) }
     }
 
+    /// Call it when the account's devices have changed, and when their messages have come.
+    func markOrphans(_ machine: DeviceMachine?) throws {
+        guard let session = machine?.encryption, session.isListed else { return }
+        for time in try known.compactMap(\.doubted) {
+            try Resends(history).markOrphans(within: time, listed: session.keys.ownChain.devices.map(\.id))
+        }
+    }
+
     /// The machine has given up sending a message again.
     func giveUp(_ hash: MessageID) throws {
         for time in try known.compactMap(\.doubted) { try Resends(history).mark(hash, within: time) }
@@ -102,8 +110,7 @@ struct Restores {
         for time in new {
             guard let doubted = time.doubted else { continue }
             let choice: Resends.Choice = try Resends(history).choose(
-                from: machine?.encryption.keptMessages ?? [],
-                devices: machine?.encryption.keys.ownChain.devices.map(\.id) ?? [], doubted: doubted)
+                from: machine?.encryption.keptMessages ?? [], doubted: doubted)
             machine?.sendAgain(choice.messages, behind: choice.turns(restoredAt: doubted.upperBound))
             let isGuess: Bool = doubted.lowerBound != time.start
             hasLost =

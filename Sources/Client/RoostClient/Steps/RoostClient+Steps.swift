@@ -18,9 +18,11 @@ extension RoostClient {
             (value, step) = try read { history in
                 if machine == nil, login.device != nil { machine = try restoreMachine(from: history) }
                 let step = Step(history)
+                let head: [UInt8]? = machine?.encryption.keys.ownChain.head
                 let value = try body(step)
                 isMachineAhead = true
                 try exchangeWithMachine(in: step)
+                if head != machine?.encryption.keys.ownChain.head { try Restores(history).markOrphans(machine) }
                 return (value, step)
             }
         } catch {
