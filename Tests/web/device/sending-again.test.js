@@ -8,7 +8,8 @@ import { day } from "../../../Sources/Web/device/state.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { followRestore, markOrphans } from "../../../Sources/Web/session/restores.js";
 import { password } from "../person.js";
-import { load, same } from "../suite.js";
+import { same } from "../suite.js";
+import { load } from "../vectors.js";
 import { link, logIn, rest, scenario, signUp, tell, until } from "./world.js";
 
 /**
