@@ -92,9 +92,11 @@ extension History {
         fate.dropped = Set(dropped.map { $0[0] as String }.filter { fate.isInGroup || $0 == conversation })
         if fate.isInGroup, let group = Address(conversation)?.group {
             // The receipt for a destroyed message names the group as its device, and has the group's number.
+            // Until its echo comes, a message has only its author's.
+            let isPlaced: Bool = [nil, History.groupOrigin].contains(row["origin"] as String?)
             let destroyed = try rows(
                 "SELECT reader FROM dropped WHERE sentOn > ? AND sentOn < ? AND ? BETWEEN first AND last",
-                ["\(group.asDevice):", "\(group.asDevice);", row["originNumber"] as Int64?])
+                ["\(group.asDevice):", "\(group.asDevice);", isPlaced ? row["originNumber"] as Int64? : nil])
             // The group itself is the reader of one that was destroyed in the group's mailbox.
             fate.isDestroyed = !destroyed.isEmpty || fate.dropped.contains(conversation)
             fate.dropped.formUnion(destroyed.map { $0[0] as String })

@@ -175,7 +175,7 @@ package struct BackupRecords {
                 [stream, place.number, History.groupOrigin, id])
         }
         if record.mark == nil, !steady.contains(chat) {
-            try history.run("UPDATE message SET origin = NULL WHERE id = ?", [id])
+            try history.run("UPDATE message SET origin = NULL, originNumber = number WHERE id = ?", [id])
         }
         try history.settle(id, isNew: true)
     }
