@@ -80,6 +80,7 @@ extension ClusterProcessTests {
                 try #require(try await cluster.shares() == ["n1": all, "n4": all])
                 try await cluster[3].launch()
                 try #require(try await cluster[3].ended() == 0, "it must learn that it was forgotten")
+                #expect(try cluster[3].logText().contains("has handed over no files"))
                 try #require(try await cluster.refuses(cluster[3]))
 
                 try await bob.connect(to: cluster[1])

@@ -337,8 +337,12 @@ final class ControlShell: @unchecked Sendable {
     }
 
     private func removed(by record: EpochRecord) {
+        let advice: String =
+            fileHandoff == nil
+            ? "has handed over no files. Keep its data directory until the others have checked theirs: see Media.md"
+            : "its data directory is no longer needed"
         logger.notice(
-            "stopping: this node was removed from the cluster, and its data directory is no longer needed",
+            "stopping: this node was removed from the cluster, and \(advice)",
             metadata: ["epoch": "\(record.number)", "cluster": "\(record.clusterID)"])
         end.yield()
     }
