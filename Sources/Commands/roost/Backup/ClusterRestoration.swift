@@ -78,6 +78,8 @@ struct ClusterRestoration: BackupCluster {
     }
 
     func beginRestore(of facts: ClusterFacts, backupAt: WallTime) async throws {
+        // Groups take their versions from the clock's second, which an earlier restore must not have had.
+        try await Task.sleep(for: .seconds(1))
         try await post("begin", facts, backupAt)
     }
 
