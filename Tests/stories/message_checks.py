@@ -57,6 +57,13 @@ def crosses_identity(world, reader, message):
     return isinstance(message.chat, Group) and is_told and not knew_of_it
 
 
+def is_left_out(world, reader, message):
+    """The author was warned that groups leave out an identity that has gone back, and has not trusted it yet."""
+    before = world.devices[message.device].output().partition(message.text)[0]
+    warned, trusted = before.rfind(f"Groups leave {reader.name} out"), before.rfind(f"to {reader.name} no longer wait")
+    return isinstance(message.chat, Group) and warned > trusted
+
+
 def is_named_as_former_member(world, reader, message):
     """A group's marks speak of its present members. After a restore, a line names a former one."""
     is_named = f"lost your messages to {reader.name}," in printed_after(world, message)
@@ -106,7 +113,8 @@ def arrivals(world):
             continue
         for reader, times in message.due.items():
             # Only a new message must arrive in any case: everybody can talk.
-            is_excused = state in TOLD and (not is_new or crosses_identity(world, reader, message))
+            is_excused = state in TOLD and (
+                not is_new or crosses_identity(world, reader, message) or is_left_out(world, reader, message))
             if reader in message.at_risk or is_excused:
                 continue
             for device in [world.devices[time] for time in times]:

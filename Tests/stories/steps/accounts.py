@@ -91,7 +91,12 @@ class GiveBack(SignUp):
     def perform(self, world):
         if self.name not in world.closed_names():
             raise Declined
-        result = world.sites[self.region].attempt("user", "add", self.name, "--password", password(world.model.now))
+
+        def attempt():
+            result = world.sites[self.region].attempt("user", "add", self.name, "--password", password(world.model.now))
+            return "retry in" not in result.stderr and result
+
+        result = world.wait_for("an answer that is final", attempt, 2)
         if "until an operator releases it" in result.stderr:
             raise Declined
         assert result.returncode == 0, result.stderr
