@@ -86,7 +86,7 @@ package struct GatewayView: Sendable {
     // MARK: Homes
 
     /// Notes the home of an address; `nil` if it has none.
-    mutating func note(home: ClusterID?, of whole: Address) {
+    package mutating func note(home: ClusterID?, of whole: Address) {
         homes.note(home == ring?.clusterID ? nil : home, of: whole)
     }
 

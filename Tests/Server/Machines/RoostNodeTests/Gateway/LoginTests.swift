@@ -27,5 +27,10 @@ struct LoginTests {
         let restoration = Restoration(origin: id, generation: 1, backupAt: 1, restoredAt: 2, isUnderWay: true)
         bench.view.adopt(RingTable(try .first(clusterID: id, members: bench.ring.members, restoration: restoration)))
         #expect(end(after: .value([])) == .close(.unavailable))
+
+        bench = try PartBench(isLinked: true, farRestoration: restoration)
+        #expect(end(after: .value([])) == .close(.unauthenticated))
+        bench.view.note(home: UniqueID(high: 4, low: 4), of: bench.alice)
+        #expect(end(after: .value([])) == .close(.unavailable), "a traveller waits for the restore of its home")
     }
 }

@@ -19,7 +19,7 @@ struct PartBench {
     var now = Instant(nanoseconds: 1_000_000_000_000)
     var actions: [ShardAction] = []
 
-    init(isLinked: Bool = false) throws {
+    init(isLinked: Bool = false, farRestoration: Restoration? = nil) throws {
         (alice, bob) = (try #require(Address("alice")), try #require(Address("bob")))
         let members: [Member] = (nodes + [farNode]).enumerated().map { index, id in
             Member(id: id, name: "n\(index)", zone: "z", address: "a:\(index + 1)", clientAddress: "c:\(index + 1)")
@@ -29,7 +29,8 @@ struct PartBench {
             Region(id: far, name: "far", slotCount: .standard), Region(id: own, name: "near", slotCount: .standard),
         ]
         let near = RingTable(try .first(clusterID: own, members: members.dropLast(), regions: isLinked ? both : []))
-        let other = RingTable(try .first(clusterID: far, members: members.suffix(1), regions: both))
+        let other = RingTable(
+            try .first(clusterID: far, members: members.suffix(1), restoration: farRestoration, regions: both))
         ring = near.extended(by: isLinked ? [far: other] : [:])
         view = GatewayView(node: nodes[0], firstToken: 100)
         view.adopt(ring)
