@@ -22,7 +22,9 @@ extension RoostClient {
                 let value = try body(step)
                 isMachineAhead = true
                 try exchangeWithMachine(in: step)
-                if head != machine?.encryption.keys.ownChain.head { try Restores(history).markOrphans(machine) }
+                if case .online = connection, head != machine?.encryption.keys.ownChain.head {
+                    try Restores(history).markOrphans(machine)
+                }
                 return (value, step)
             }
         } catch {
