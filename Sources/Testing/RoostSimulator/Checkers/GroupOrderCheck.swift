@@ -76,6 +76,8 @@ package final class GroupOrderCheck: Checker {
             let message = Message(author: person, stream: stream, number: number)
             guard groups[group].sent[message] == nil else { break }
             groups[group].sent[message] = now
+            // A client may send a refused message again once it is a member.
+            groups[group].refused.removeAll { $0 == message }
             number = number.previous
         }
     }
@@ -258,8 +260,7 @@ package final class GroupOrderCheck: Checker {
     /// has dropped its place.
     private func checkRefusals(of index: Int) {
         let group = groups[index]
-        // A client may send it again once it is a member.
-        for message in group.refused where group.sent[message] == nil {
+        for message in group.refused {
             guard let place = group.places[message], !isStray(message, after: place, in: group) else { continue }
             let author: Int = people.first(of: message.author)
             let hasReturned: Bool = places(of: group).dropFirst().contains {

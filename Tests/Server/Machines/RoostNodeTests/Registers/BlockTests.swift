@@ -47,7 +47,7 @@ import Testing
         // New messages are delivered now, but never those sent during the block.
         cluster.change(bob, .remove(alice, .blocked))
         cluster.send(4, to: "bob", from: sender)
-        #expect(cluster.received(sender).first == Self.sent(4, to: bob))
+        #expect(cluster.received(sender) == [Self.sent(4, to: bob), dropped(upTo: 3)])
         #expect(cluster.messages(reader) == [4])
         cluster.say(.ack(StreamKey(device: 1, stream: 1), upTo: 4), reader)
         #expect(cluster.pending == [0, 0, 0])
@@ -80,6 +80,12 @@ import Testing
         #expect(cluster.pending == [0, 0, 0])
     }
 
+    private func dropped(upTo: StreamNumber) -> ServerFrame {
+        let numbers = NumberRuns([NumberRuns.Run(from: 2, upTo: upTo)].compactMap { $0 })
+        let key = StreamKey(device: 1, stream: 1)
+        return .receipt(.init(reader: Address(bob), key: key, deliveredUpTo: 1, readUpTo: 0, expired: numbers))
+    }
+
     @Test mutating func `an owner that does not know that a block has ended drops nothing`() {
         cluster.change(bob, .add(alice, .blocked))
         cluster.send(2, to: "bob", from: sender)
@@ -88,7 +94,7 @@ import Testing
         cluster.change(bob, .remove(alice, .blocked))
         cluster.setCut(false, 2)
         cluster.send(3, to: "bob", from: sender)
-        #expect(cluster.received(sender).first == Self.sent(3, to: bob))
+        #expect(cluster.received(sender) == [Self.sent(3, to: bob), dropped(upTo: 2)])
         #expect(cluster.messages(reader) == [3])
         #expect(cluster.pending == [1, 1, 0])
     }
