@@ -244,9 +244,10 @@ scenario("sending again: a lost erasure is marked, and a doubt outlasts the next
     const own = { author: alice.name, chat: bob.name, tick: ticks.sent };
     await restore(alice, [
         { ...own, id, message, type: "text", atMs: 0, isDoubted: true },
-        { ...own, id: 1000, message: "erasure", type: "event", event: { event: "erased" }, atMs: 1 },
+        { ...own, id: 1000, key: 7, message: "erasure", type: "event", event: { event: "erased" }, atMs: 1 },
     ]);
-    same(alice.updates.filter(({ fields }) => fields?.isDoubted || fields?.loss).map((one) => one.id), [id, 1000]);
+    same(alice.updates.filter(({ fields }) => fields?.isDoubted).map((one) => one.id), [id]);
+    same(alice.updates.filter(({ type }) => type === "mayBeLost").map(({ key }) => key), [7]);
 });
 
 scenario("sending again: a welcome that cannot be prepared leads to the next connection", async () => {
