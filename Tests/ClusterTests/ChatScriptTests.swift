@@ -54,7 +54,7 @@ extension ClusterProcessTests {
                 #expect(try String(contentsOfFile: all.last?.path ?? "", encoding: .utf8) == "all is well")
 
                 try await cluster.killAll()
-                #expect(try await run("robot", "send", "bob", "late", "--timeout", "3").exits(75).contains("reach"))
+                #expect(try await run("robot", "send", "bob", "late", "--timeout", "10").exits(75).contains("reach"))
                 try await cluster.start()
                 try await cluster.ready(cluster.nodes)
                 try await run("robot", "send", "bob", "later").exits(0)

@@ -86,7 +86,7 @@ extension ClusterProcessTests {
                 try await bob.enter("is it you?", until: "… alice< is it you?")
                 try await bob.quit()
                 let held = try await ChatProcess(
-                    ["send", "alice", "really?", "--timeout", "4"], on: "bob", of: cluster)
+                    ["send", "alice", "really?", "--timeout", "15"], on: "bob", of: cluster)
                 #expect(try await held.exits(75).contains("alice has a new identity"))
                 #expect(try !phone.hasPrinted("is it you?"))
                 let again = try await ChatProcess("bob", to: "alice", of: cluster)

@@ -29,6 +29,7 @@ extension ClusterProcessTests {
                 try await cluster.ready([node])
                 _ = await signUp.result
                 _ = try await cluster.register("bob")
+                try await wait(for: "the warning in the log") { try node.logText().contains("the disk hangs") }
                 let lines = try node.logText().split(separator: "\n")
                 #expect(lines.count { $0.contains("the disk hangs") } == 1)
             }

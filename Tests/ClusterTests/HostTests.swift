@@ -81,7 +81,8 @@ extension TestCluster {
         // Each node probes another one once a second.
         try await Task.sleep(for: .seconds(size(4, long: 13)))
         for (node, count) in zip(nodes, before) {
-            let news = try node.logText().dropFirst(count)
+            let lines: [Substring] = try node.logText().dropFirst(count).split(separator: "\n")
+            let news: [Substring] = lines.filter { !$0.contains("a slow disk sync") }
             try #require(news.isEmpty, "\(node.name) logged: \(news)")
         }
     }

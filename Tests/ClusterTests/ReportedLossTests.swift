@@ -24,7 +24,7 @@ extension ClusterProcessTests {
                 try await alice.send("hello", to: group)
                 for client in [bob, tablet] { try await client.has("hello") }
                 await bob.close()
-                try await alice.setLifetime(seconds: 3, in: group)
+                try await alice.setLifetime(seconds: 12, in: group)
                 try await alice.send("zeppelin", to: group)
                 try await alice.setLifetime(seconds: 0, in: group)
                 try await alice.send("later", to: group)

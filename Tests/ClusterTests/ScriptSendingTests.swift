@@ -104,8 +104,9 @@ extension ClusterProcessTests {
                     "long.bin has not reached bob", "there is no user bobb", "and so a new safety number",
                     "“hi” has not reached bob: bob has a new identity",
                 ]
-                for _ in 0..<20 where !news.allSatisfy({ printed.contains($0) }) {
+                try await wait(for: "all warnings in \(printed)") {
                     printed += try await scripts.send("bob next")
+                    return news.allSatisfy { printed.contains($0) }
                 }
                 #expect(news.map { printed.ranges(of: $0).count } == [1, 1, 1, 1], "\(printed)")
                 #expect(try await scripts.send("bob next") == "")

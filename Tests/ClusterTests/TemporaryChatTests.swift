@@ -114,8 +114,10 @@ extension ClusterProcessTests {
                         return after.messages.records == 0 && after.receipts.records == 0 && after.marks.records > 0
                     }
                 }
-                let others = try await inspect(cluster[1], between: [alice, carol])
-                try #require(others.messages.records == 1, "other conversations must stay: \(others)")
+                try await wait(for: "n1 to have the message of the other conversation") {
+                    let others = try await inspect(cluster[1], between: [alice, carol])
+                    return others.messages.records == 1
+                }
 
                 // New messages continue normally.
                 await alice.say("hello again", to: bob)

@@ -98,8 +98,10 @@ extension ClusterProcessTests {
             try await cluster.ready(cluster.nodes)
             try await cluster.empty()
             _ = try await cluster.register("user\(linkVersion)")
-            let links = try cluster[1].logText().split(separator: "\n").filter { $0.contains("link up") }
-            #expect(links.last?.contains("version=\(linkVersion)") == true, "\(links)")
+            try await wait(for: "n1 to log a link of version \(linkVersion)") {
+                let links = try cluster[1].logText().split(separator: "\n").filter { $0.contains("link up") }
+                return links.last?.contains("version=\(linkVersion)") == true
+            }
         }
 
         private func canFinalize(_ cluster: TestCluster) async throws {

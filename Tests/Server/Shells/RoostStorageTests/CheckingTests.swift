@@ -187,7 +187,7 @@ import Testing
         #expect(eventually { log.service.diskWait > .milliseconds(50) })
         files.holdReads(of: nil)
         _ = try log.inbox.bodies(2)
-        #expect(log.service.diskWait == .seconds(0))
+        #expect(eventually { log.service.diskWait == .seconds(0) })
     }
 
     @Test func `a live segment is rewritten after a week, counted across starts`() throws {

@@ -61,6 +61,7 @@ struct HostileFramesTests {
             #expect(await attacker.waits { $0.isClosed })
             #expect(!attacker.wasReset)
             #expect(await bystander.echoes("after"))
+            #expect(await eventually { !server.log.seen.closed.isEmpty })
             #expect(server.log.seen.closed.map(\.reason.closeCode) == [attack.code])
         }
     }

@@ -79,6 +79,7 @@ struct WebSocketConnectionTests {
             client.send(ClientFrames.close(1000, Array("bye".utf8)) + ClientFrames.text("too late"))
             #expect(await client.waits { $0.isClosed })
             #expect(client.frames == [.close(1000)])
+            #expect(await eventually { !server.log.seen.closed.isEmpty })
             #expect(server.log.seen.closed.map(\.reason) == [.byClient(code: 1000)])
         }
     }
