@@ -141,6 +141,20 @@ class LostRegion(Globe):
                 self.assertEqual(kim.output.read_text().count("lost in"), len(chats))
             self.assertNotIn("was restored", eve.output.read_text())
 
+    def test_a_follower_saves_the_older_messages_of_who_moves_in(self):
+        returner = person(self.asia, "mover")
+        say(self.bob, "ada", "before the backup")
+        with self.following():
+            self.operate(self.europe, "user", "move", "ada", "--region", "asia")
+            self.move("europe")
+            say(self.bob, "mover", "abroad")
+            self.move("asia")
+        self.come_back()
+        for device, text in (self.ada, "before the backup"), (returner, "abroad"):
+            self.assertEqual(admin(self.asia, f"queue?user={device.name}")["messages"], 1)
+            with device.session() as socket:
+                read(socket, text)
+
     @contextlib.contextmanager
     def following(self):
         """Backs asia up, and saves the changes of the block."""
@@ -224,7 +238,7 @@ class LostRegion(Globe):
         self.assertEqual(self.bob.request("GET", f"/v1/groups/{west}"), "UNKNOWN_GROUP")
         self.assertEqual(self.ada.request("GET", "/v1/contacts")["contacts"], [])
         # A backlog would arrive before the first event of a new membership.
-        self.ada.request("PUT", f"/v1/groups/{west}/members/bob")
+        self.assertNotIsInstance(self.ada.request("PUT", f"/v1/groups/{west}/members/bob"), str)
         wait_for("the event", lambda: admin(self.asia, "queue?user=bob")["messages"])
         (since,) = (m["since"] for m in admin(self.europe, f"group?group={west}")["members"] if m["user"] == "bob")
         with self.bob.session() as socket:

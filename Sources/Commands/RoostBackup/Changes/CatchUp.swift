@@ -4,7 +4,6 @@ import RoostNode
 struct CatchUp {
     /// The journals of the nodes must be read in between.
     private static let portion: Duration = .seconds(2)
-    private static let batch: Int = 64
 
     private let index: BackupIndex
     private let archive: BackupArchive
@@ -24,18 +23,10 @@ struct CatchUp {
         let end: ContinuousClock.Instant = .now + Self.portion
         while !isDone, .now < end {
             let known: SlotSweep.Entries = try await sweep.entries(of: slot, table: table)
-            var changed: ArraySlice<String> = try await accounts.list(slot)
-                .filter { known[PackEntry.Key(kind: .account, name: $0.name)]?.entry.version != $0.version }.map(
-                    \.name)[...]
-            while let first = changed.first {
-                let answer: [(name: String, bytes: [UInt8])] = try await accounts.read(
-                    Array(changed.prefix(Self.batch)), slot: slot)
-                guard !answer.isEmpty, changed.starts(with: answer.map(\.name)) else {
-                    throw BackupError.invalidAnswer(name: first)
-                }
-                for (_, bytes) in answer where !bytes.isEmpty { try changes.add(account: bytes) }
-                changed.removeFirst(answer.count)
-            }
+            let changed: [String] = try await accounts.list(slot)
+                .filter { known[PackEntry.Key(kind: .account, name: $0.name)]?.entry.version != $0.version }
+                .map(\.name)
+            try await accounts.readAll(changed, slot: slot) { try changes.add(account: $0) }
             slot += 1
             try await pacer.rest()
         }

@@ -66,7 +66,7 @@ public struct ChangeArchive: Sendable {
         do {
             let piece: ChangePiece = try ChangePiece.decode(file, keys: keys)
             let named = ChangeName(
-                series: piece.position.series, piece: piece.round.changes.isEmpty ? nil : piece.position.piece)
+                series: piece.position.series, piece: piece.isHead ? nil : piece.position.piece)
             return named == name ? .success(piece) : .failure(unusable(name, .damaged))
         } catch {
             return .failure(unusable(name, error as? UnusableFile.Fault ?? .damaged))

@@ -12,6 +12,10 @@ struct ChangePiece: Sendable {
     /// It has no change from after this time.
     var readAt: WallTime
     var round: ChangeRound
+    /// Encoded accounts, from ``Arrivals``.
+    var arrivals: [[UInt8]] = []
+
+    var isHead: Bool { round.changes.isEmpty && arrivals.isEmpty }
 
     func encode() -> [UInt8] {
         var writer = ByteWriter()
@@ -20,6 +24,8 @@ struct ChangePiece: Sendable {
         writer.writeNumber(savedAt)
         writer.writeNumber(readAt)
         writer.writeBytes(round.encode())
+        writer.writeCount(arrivals.count)
+        for account in arrivals { writer.writeBytes(account) }
         return FileSeal.hashedFile(writer.bytes, key: key)
     }
 
@@ -27,9 +33,12 @@ struct ChangePiece: Sendable {
     static func decode(_ file: [UInt8], keys: Keyring?) throws -> ChangePiece {
         let (content, key): ([UInt8], MasterKey?) = try FileSeal.content(ofHashed: file, keys: keys)
         var reader = ByteReader(content)
-        return ChangePiece(
+        var piece: ChangePiece = ChangePiece(
             position: try .read(from: &reader), base: try reader.readCount(limit: FileName.numberMax), key: key,
             savedAt: try reader.readWallTime(), readAt: try reader.readWallTime(),
             round: try ChangeRound(decoding: try reader.readBytes(limit: content.count)))
+        let count: Int = reader.left == 0 ? 0 : try reader.readCount(limit: content.count)
+        for _ in 0..<count { piece.arrivals.append(try reader.readBytes(limit: content.count)) }
+        return piece
     }
 }

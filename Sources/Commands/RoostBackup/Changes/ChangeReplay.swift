@@ -108,6 +108,7 @@ public struct ChangeReplay: Sendable {
         }
         do {
             try changes.add(encoded: piece.round.changes)
+            for account in piece.arrivals { try changes.add(arrival: account) }
         } catch {
             throw saved.unusable(name, .unknownContent("\(error)"))
         }

@@ -83,10 +83,15 @@ public struct Follower {
             return try await beginSeries(now: now)
         }
         if rest?.isDone == true { rest = nil }
+        // They come first, and keep the old cursor. So no replay has an arrival without its messages.
+        try await Arrivals(cluster: cluster, accounts: accounts).read(in: round.changes + found) { portion in
+            (piece.arrivals, piece.readAt) = (portion, now())
+            try await append(&piece)
+        }
         (piece.round, piece.readAt, piece.savedAt) = (round, now(), rest == nil ? askedAt : 0)
         piece.round.changes += found
         let hasNews: Bool = !piece.round.changes.isEmpty
-        if hasNews || catchUp != nil || .now >= headDue { try await append(piece) } else { head = piece }
+        if hasNews || catchUp != nil || .now >= headDue { try await append(&piece) } else { head = piece }
         catchUp = rest
         guard rest == nil else { return .catchingUp }
         savedAt = askedAt
@@ -190,7 +195,8 @@ public struct Follower {
     private mutating func beginSeries(now: () -> WallTime) async throws -> Step {
         let facts: ClusterFacts = try await cluster.facts()
         guard !facts.isNewer else { throw BackupError.newerCluster }
-        let round: ChangeRound = try await cluster.changes(after: [])
+        var round: ChangeRound = try await cluster.changes(after: [])
+        round.changes = []
         head = nil
         let survey: Survey = try await survey()
         let archive: BackupArchive = survey.archive
@@ -214,24 +220,23 @@ public struct Follower {
         return .catchingUp
     }
 
-    private mutating func append(_ next: ChangePiece) async throws {
+    /// Leaves the new head in `piece`.
+    private mutating func append(_ piece: inout ChangePiece) async throws {
         // After a failure, only the target knows what it has.
         head = nil
-        var piece: ChangePiece = next
         let name = ChangeName(series: piece.position.series)
         guard try await hasOwnHead(of: name.series) else {
             throw BackupError.target("\(target)", reason: "\(name) is gone or replaced. Check that the disk is mounted")
         }
-        if !piece.round.changes.isEmpty {
+        if !piece.isHead {
             piece.position.piece += 1
             try await target.write("\(ChangeName(series: name.series, piece: piece.position.piece))", piece.encode())
         }
+        (piece.round.changes, piece.arrivals) = ([], [])
         try await writeHead(piece)
     }
 
-    private mutating func writeHead(_ last: ChangePiece) async throws {
-        var piece: ChangePiece = last
-        piece.round.changes = []
+    private mutating func writeHead(_ piece: ChangePiece) async throws {
         try await target.write("\(ChangeName(series: piece.position.series))", piece.encode())
         (head, written, headDue) = (piece, (piece.readAt, backupAt), .now + Self.headPause)
     }

@@ -10,3 +10,18 @@ public protocol BackupAccounts: Sendable {
     /// Writes accounts of any slots. Calls may overlap and repeat.
     func restore(_ accounts: [[UInt8]]) async throws
 }
+
+extension BackupAccounts {
+    /// Reads those of these accounts that still exist.
+    func readAll(_ names: [String], slot: Int, take: ([UInt8]) async throws -> Void) async throws {
+        var rest: ArraySlice<String> = names[...]
+        while let first = rest.first {
+            let answer: [(name: String, bytes: [UInt8])] = try await read(Array(rest.prefix(64)), slot: slot)
+            guard !answer.isEmpty, rest.starts(with: answer.map(\.name)) else {
+                throw BackupError.invalidAnswer(name: first)
+            }
+            for (_, bytes) in answer where !bytes.isEmpty { try await take(bytes) }
+            rest.removeFirst(answer.count)
+        }
+    }
+}

@@ -40,9 +40,7 @@ extension UserCommand {
             guard detach || answer.home == region else {
                 throw Refused("The move was given up, and \(user.name) stays in \(answer.home). See roost region list.")
             }
-            Output.warning(
-                "Back up \(region) after the move: older backups lack the account, "
-                    + "and a follower does not save its waiting messages.")
+            Output.warning("Back up \(region) after the move, unless a follower runs: older backups lack the account.")
             if user.json { return try printJSON(answer) }
             print("\(user.name) is \(answer.home == region ? "at home in" : "moving to") \(region).")
         }

@@ -7,12 +7,21 @@ import RoostRegisters
 /// more than once.
 public struct RegisterChanges: Sendable {
     private var accounts: [Address: [Address: RegisterState]] = [:]
+    /// Encoded accounts as they were read after their latest move into the region.
+    private var arrivals: [Address: (mark: HomeMark, bytes: [UInt8])] = [:]
 
     /// Makes an empty set.
     public init() {}
 
     /// The users, groups and other records that have changed.
     public var names: [String] { accounts.keys.map(\.text) }
+
+    /// The users whose changes end a move into this region, in their order.
+    public var arrived: [Address] {
+        accounts.keys.filter { whole in
+            whole.kind == .user && HomeMark(stored: accounts[whole]?[whole.part(.home)]?.value ?? [])?.stage == .here
+        }.sorted()
+    }
 
     /// Whether `roost backup --follow` saves this value.
     static func follows(_ state: RegisterState, at key: Address) -> Bool {
@@ -44,7 +53,13 @@ public struct RegisterChanges: Sendable {
         }
     }
 
-    /// An empty set has no bytes.
+    /// Adds an encoded ``SavedAccount`` that has moved in. It replaces one from before that move.
+    public mutating func add(arrival bytes: [UInt8]) throws(ByteReaderError) {
+        let account: SavedAccount = try SavedAccount(decoding: bytes)
+        if let mark = account.homeMark { arrivals[account.whole] = (mark, bytes) }
+    }
+
+    /// Encodes the registers. An empty set has no bytes.
     public func encode() -> [UInt8] {
         var writer = ByteWriter()
         for (key, state) in accounts.values.joined().sorted(by: { $0.key < $1.key }) {
@@ -58,7 +73,11 @@ public struct RegisterChanges: Sendable {
     /// `bytes` is the encoded ``SavedAccount``, or `nil` if it is newer than the backup.
     public mutating func apply(to bytes: [UInt8]?, of name: String) throws(ByteReaderError) -> [UInt8]? {
         guard let whole = Address(name), let changed = accounts.removeValue(forKey: whole) else { return nil }
-        let old: SavedAccount = if let bytes { try SavedAccount(decoding: bytes) } else { SavedAccount(whole) }
+        var bytes: [UInt8]? = bytes
+        var old: SavedAccount = if let bytes { try SavedAccount(decoding: bytes) } else { SavedAccount(whole) }
+        if let arrival = arrivals.removeValue(forKey: whole), old.homeMark?.precedes(arrival.mark) != false {
+            (bytes, old) = (arrival.bytes, try SavedAccount(decoding: arrival.bytes))
+        }
         let records: [ReplicaRecord] = changed.sorted { $0.key < $1.key }.map { .register(key: $0.key, $0.value) }
         guard Self.releases(old, changed) else { return try SavedAccount.adding(records, to: bytes, of: whole) }
         // The mailbox and the registers that are not followed belong to the former holder.
@@ -71,7 +90,7 @@ public struct RegisterChanges: Sendable {
     /// Whether an account that was read after these changes lacks one of them. One that is gone has no bytes.
     public func isAhead(of bytes: [UInt8], of whole: Address) throws(ByteReaderError) -> Bool {
         let account: SavedAccount = if bytes.isEmpty { SavedAccount(whole) } else { try SavedAccount(decoding: bytes) }
-        let mark: HomeMark? = whole.kind != .claim ? HomeMark(stored: account.register(whole.part(.home)).value) : nil
+        let mark: HomeMark? = account.homeMark
         return accounts[whole, default: [:]].contains { key, saved in
             let present: RegisterState = account.register(key)
             // A region drops the registers of a user who leaves. An owner that was away may still have older ones.

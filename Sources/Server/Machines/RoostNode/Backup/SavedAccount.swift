@@ -109,12 +109,12 @@ public struct SavedAccount: Sendable {
         return state
     }
 
+    var homeMark: HomeMark? { whole.kind == .claim ? nil : HomeMark(stored: register(whole.part(.home)).value) }
+
     /// What a decoded account contains. A user who is deleted, or has left the region, does not count.
     public var counts: (users: Int, groups: Int, messages: Int) {
         let state: RegisterState = register(whole)
-        if whole.kind != .claim, HomeMark(stored: register(whole.part(.home)).value)?.stage == .gone {
-            return (0, 0, 0)
-        }
+        if homeMark?.stage == .gone { return (0, 0, 0) }
         let isUser: Bool = whole.kind == .user && Account(stored: state.value)?.state.isDeleted == false
         return (isUser ? 1 : 0, whole.isGroup && !state.value.isEmpty ? 1 : 0, messages.count)
     }
