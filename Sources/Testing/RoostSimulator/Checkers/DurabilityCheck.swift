@@ -57,14 +57,6 @@ package final class DurabilityCheck: Checker {
         return waiting
     }
 
-    /// Whether a node has the only copy of a message, because the other one was damaged before it was `sent`.
-    func hasLastCopy(_ index: Int) -> Bool {
-        waitingMessages.contains {
-            losses.hitsBeforeSent(of: $0.message) > 0 && nodes[index].disk.holdsWhole($0.message)
-                && !nodes.hasWholeCopy(of: $0.message, except: index)
-        }
-    }
-
     /// A gateway reports `sent`. Even if the client does not hear it, it must be true from now on.
     package func checkSent(by sender: Int, to reader: Address, upTo: StreamNumber, at node: Int) {
         guard let place = people.firstIndex(where: { $0.user == reader }) else {

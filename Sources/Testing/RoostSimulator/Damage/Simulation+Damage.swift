@@ -29,7 +29,7 @@ extension Simulation {
 
     private mutating func hit(_ index: Int, at aim: DiskIndex.Message?, isRuinous: Bool) -> Bool {
         let node = nodes[index]
-        let isSafe: Bool = nodes.mayDamage(index) && !durability.hasLastCopy(index)
+        let isSafe: Bool = nodes.mayDamage(index)
         guard isSafe || isRuinous, !node.isLost, !node.isRemoved, node.foreignDirectory == nil else { return false }
         let place: LogLocation? = aim.flatMap { node.disk.index.places(of: $0).last }
         for _ in 0..<Simulation.drawsMax {

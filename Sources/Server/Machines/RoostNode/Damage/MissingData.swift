@@ -35,6 +35,10 @@ package struct MissingData: Sendable {
         /// Whether the replica cannot name each message that it has lost.
         var isBlind: Bool { hasLostHeads || !accounts.isEmpty }
 
+        /// If all other owners were read and whole, what they lack was never `sent`. Its sender may still be sending it,
+        /// so it must not count as lost.
+        func mayHaveBeenSent(hasReadAll: Bool) -> Bool { !hasReadAll || isDamagedElsewhere }
+
         /// These messages, with neighbours joined.
         func gaps(where isIncluded: (Message) -> Bool) -> [Gap] {
             messages.filter(isIncluded).reduce(into: []) { (gaps: inout [Gap], message: Message) in

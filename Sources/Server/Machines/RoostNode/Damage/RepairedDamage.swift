@@ -24,8 +24,8 @@ package struct RepairedDamage: Sendable {
     func isRepaired(_ part: DamagedBytes, of slot: Slot) -> Bool { repairs[slot]?.parts.contains(part) == true }
 
     /// A slot's repaired parts that a restart would find damaged again, in order.
-    package func parts(of slot: Slot) -> [DamagedBytes] {
-        (repairs[slot]?.parts ?? []).sorted { ($0.segment, $0.from) < ($1.segment, $1.from) }
+    package func parts(of slot: Slot, and further: [DamagedBytes] = []) -> [DamagedBytes] {
+        (repairs[slot]?.parts ?? []).union(further).sorted { ($0.segment, $0.from) < ($1.segment, $1.from) }
     }
 
     /// Whether a slot's latest record is in this segment.

@@ -24,14 +24,20 @@ extension ReplicaMachine {
 
     /// What ``giveUpMissing(of:hasReadAll:into:)`` would give up in a slot of several owners.
     func gapsToGiveUp(in slot: Slot, hasReadAll: Bool) -> [Gap] {
-        !hasReadAll || missing[slot].isDamagedElsewhere ? missing[slot].gaps(where: accounts.lacks) : []
+        missing[slot].mayHaveBeenSent(hasReadAll: hasReadAll) ? missing[slot].gaps(where: accounts.lacks) : []
+    }
+
+    /// How long after the damage somebody may still count this owner for something that the repair would just forget.
+    func countingTime(of slot: Slot, hasReadAll: Bool) -> TimeSpan {
+        let data: MissingData.OfSlot = missing[slot]
+        if !data.mayHaveBeenSent(hasReadAll: hasReadAll), data.messages.contains(where: accounts.lacks) {
+            return GroupRound.timeout
+        }
+        return data.isBlind ? GatewayMachine.operationDeadline : .seconds(0)
     }
 
     /// Gives up what a repair has not brought back. It must come before the record that ends the repair. Returns
     /// `false`, and changes nothing, while the ring has yet to tell of a loss of unknown records.
-    ///
-    /// If all other owners were read and whole, what they lack was never confirmed to anybody. Its sender may still be
-    /// sending it, so it must not count as lost.
     mutating func giveUpMissing(of slot: Slot, hasReadAll: Bool, into actions: inout [ShardAction]) -> Bool {
         let data: MissingData.OfSlot = missing[slot]
         let isSingle: Bool = ring?.owners(of: slot).currentCount == 1
@@ -41,7 +47,7 @@ extension ReplicaMachine {
             return false
         }
         if !isSingle { missing.doubtConfirmations(now: accounts.cache.time) }
-        guard isSingle || !hasReadAll || data.isDamagedElsewhere else { return true }
+        guard isSingle || data.mayHaveBeenSent(hasReadAll: hasReadAll) else { return true }
         var loss = DataLoss(cause: .damagedLog)
         if isUnknown { loss.unknownSlots = [slot] }
         var records: [ReplicaRecord] = []

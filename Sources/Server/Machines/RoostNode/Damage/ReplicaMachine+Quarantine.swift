@@ -52,10 +52,16 @@ extension ReplicaMachine {
     mutating func endRepair(of slot: Slot, into actions: inout [ShardAction]) {
         defer { liftQuarantine(of: slot, into: &actions) }
         guard !missing[slot].hidesRecords else { return }
+        let records: [ReplicaRecord] = takeClosingRecords(of: slot)
         repairs.noteRepaired(missing[slot].parts, of: slot)
-        let records: [ReplicaRecord] =
-            log.takeStalledMarks(of: slot, &accounts).map(\.record) + [.restored(slot, repairs.parts(of: slot))]
         log.append(records.map { $0.logRecord(slot: slot) }, for: .marks(records), into: &actions)
+    }
+
+    /// What the log needs before a slot counts as complete.
+    mutating func takeClosingRecords(of slot: Slot) -> [ReplicaRecord] {
+        let marks: [ReplicaRecord] = log.takeStalledMarks(of: slot, &accounts).map(\.record)
+        return isQuarantined(slot)
+            ? marks + [.restored(slot, repairs.parts(of: slot, and: missing[slot].parts))] : marks
     }
 
     /// Forgets a slot's damage.

@@ -35,6 +35,8 @@ struct SlotCopier: Sendable {
     private var silences: [NodeID: Silence] = [:]
     private var brokenLinks: Set<NodeID> = []
     private var withoutPromises: Set<NodeID> = []
+    /// When the latest damage was found.
+    var damagedAt: Instant = .zero
     /// Bytes received in slot copies since the start.
     private(set) var bytesCopied = 0
 
@@ -64,6 +66,7 @@ struct SlotCopier: Sendable {
             slot: slot, version: ring.version(of: slot), purpose: purpose,
             sources: sources.filter { $0 != node }, needed: (owners.currentCount + 1) / 2 - ownCopy)
         if purpose == .restore { merge.leaving = ring.members.filter { $0.standing == .leaving }.map(\.id) }
+        merge.damagedAt = damagedAt
         merges[slot] = merge
     }
 
@@ -201,10 +204,15 @@ struct SlotCopier: Sendable {
         case .logging: break
         case .asking, .ending: return
         }
+        merge.begunAt = merge.begunAt ?? now
         merge.skip { silences[$0]?.isGone == true }
         if merge.purpose == .restore, merge.needed == 0, !replica.isLoggingCopies(of: merge.slot) {
             // The refusers' logs may still be writing the messages.
             if merge.returnToRefusers() { return merge.step = .waiting(until: now + SlotCopier.timeout) }
+            // A message that was on its way to the sources can become `sent` with this owner's lost copy.
+            if merge.readAgain(after: replica.countingTime(of: merge.slot, hasReadAll: !merge.hasSkippedSource)) {
+                return
+            }
             let gaps: [Gap] = replica.gapsToGiveUp(in: merge.slot, hasReadAll: !merge.hasSkippedSource)
             merge.askForPromises(gaps, except: withoutPromises)
         }

@@ -78,6 +78,7 @@ struct SlotHandoff: Sendable {
         _ slots: [SlotDamage], replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
         let first: Int = actions.count
+        copier.damagedAt = now
         let hasShares: Bool = replica.distrust(slots)
         for damage in slots where damage.slot.shard(of: shardCount) == shard {
             guard replica.quarantine(damage, hasShares: hasShares, on: node, into: &actions), let ring else { continue }

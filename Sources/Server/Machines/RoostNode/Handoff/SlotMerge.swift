@@ -44,6 +44,10 @@ struct SlotMerge: Sendable {
     private(set) var runs: [MissingRun] = []
     /// Where the next page begins; `nil` after the last one.
     private var next: CopyCursor?
+    /// When the damage of a slot that is restored was found, at the latest.
+    var damagedAt: Instant = .zero
+    /// When the present reading of the sources began.
+    var begunAt: Instant?
     private var finished: [NodeID] = []
     /// While a repair asks for promises instead of pages: how many gaps each source has answered.
     private var promising: (answered: [NodeID: Int], refusers: Set<NodeID>)?
@@ -114,6 +118,14 @@ struct SlotMerge: Sendable {
         guard !missing.isEmpty, missing != gaps else { return }
         (promising, gaps) = (([:], []), missing)
         visit(finished.filter { !older.contains($0) })
+    }
+
+    /// Reads all sources again, unless the reading began at least this long after the damage. Returns whether it does.
+    mutating func readAgain(after delay: TimeSpan) -> Bool {
+        guard let begun = begunAt, begun < damagedAt + delay else { return false }
+        (begunAt, cursors, step) = (nil, [:], .waiting(until: damagedAt + delay))
+        visit(finished)
+        return true
     }
 
     /// Ends a round of promises. Returns whether some sources have refused, and are read again.

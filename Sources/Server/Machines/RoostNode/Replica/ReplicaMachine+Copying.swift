@@ -83,9 +83,7 @@ extension ReplicaMachine {
     /// Logs that a merge is complete: all of its data is in the log before this record. The other owners may drop their
     /// copies after that.
     mutating func endMerge(of slot: Slot, version: SlotVersion, into actions: inout [ShardAction]) {
-        var records: [ReplicaRecord] = log.takeStalledMarks(of: slot, &accounts).map(\.record)
-        if isQuarantined(slot) { records.append(.restored(slot, repairs.parts(of: slot) + missing[slot].parts)) }
-        records.append(.merged(slot, version: version))
+        let records: [ReplicaRecord] = takeClosingRecords(of: slot) + [.merged(slot, version: version)]
         let purpose = AppendPurpose.merged(slot: slot, version: version, records)
         log.append(records.map { $0.logRecord(slot: slot) }, for: purpose, into: &actions)
     }

@@ -95,7 +95,7 @@ struct GroupRound: Sendable {
     }
 
     /// How long a round may take.
-    private static let timeout = TimeSpan.seconds(20)
+    static let timeout = TimeSpan.seconds(20)
 
     let group: Address
     let node: NodeID
