@@ -107,7 +107,11 @@ struct Resends {
 
     /// Marks the messages of this time whose devices are gone. The `listed` ones send theirs again.
     func markOrphans(within time: ClosedRange<Int64>, listed: [DeviceID]) throws {
-        let sql: String = "SELECT hash, sentOn FROM message WHERE status = ? AND NOT isLocal AND time BETWEEN ? AND ?"
+        // The conversations are named so that the index finds the few messages with one tick.
+        let sql: String = """
+            SELECT hash, sentOn FROM message WHERE conversation IN (SELECT id FROM conversation)
+            AND status = ? AND NOT isLocal AND time BETWEEN ? AND ?
+            """
         for row in try history.rows(sql, [Resends.sent, time.lowerBound, time.upperBound]) {
             let stream: String = row["sentOn"] ?? ""
             guard let hash = MessageID(column: row[0]), !listed.contains(where: { stream.hasPrefix("\($0):") })

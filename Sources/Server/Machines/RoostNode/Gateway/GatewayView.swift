@@ -116,6 +116,11 @@ package struct GatewayView: Sendable {
     /// That restoration, if it comes from a rewind.
     func rewind(of address: Address) -> Restoration? { restoration(of: address).flatMap { $0.isRewind ? $0 : nil } }
 
+    /// A traveller also waits for its home: until then `lostTimes` lacks that restore, and nothing would go again.
+    func isRestoring(for user: Address) -> Bool {
+        ring?.restoration?.isUnderWay == true || restoration(of: user)?.isUnderWay == true
+    }
+
     // MARK: Sending
 
     /// Sends a request to every owner of the slot of a user or account name.

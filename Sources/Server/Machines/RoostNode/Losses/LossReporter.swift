@@ -120,12 +120,14 @@ package struct LossReporter: Sendable {
     mutating func releaseWithheld(pushedTo subscription: Int, of index: Int, _ accounts: AccountTable) {
         guard accounts[index].isOpen else { return }
         let user: Address = accounts[index].address
-        for (key, flow) in accounts[index].subscriptions[subscription].flows.sorted(by: { $0.key < $1.key }) {
+        var due: [LossReport] = []
+        for (key, flow) in accounts[index].subscriptions[subscription].flows {
             guard let stream = accounts.stream(key, of: user) else { continue }
             let numbers: NumberRuns = accounts.withheld(key, from: stream.sender, to: user, upTo: flow.pushed)
             guard numbers.remaining(above: stream.deliveredUpTo) > 0 else { continue }
-            add(LossReport(mailbox: stream.sender, key: key, reader: user, numbers: numbers))
+            due.append(LossReport(mailbox: stream.sender, key: key, reader: user, numbers: numbers))
         }
+        for report in due.sorted(by: { $0.key < $1.key }) { add(report) }
     }
 
     /// Reports the losses that an ack is about to pass, unless they go with a ``ReceiptNotice``.

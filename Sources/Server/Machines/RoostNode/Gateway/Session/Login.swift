@@ -28,7 +28,7 @@ package struct Login {
         (self.session, self.token, self.answer, self.idleDays) = (session, token, answer, idleDays)
         stored = answer.decided.flatMap(Account.init(stored:))
         account = stored
-        guard idleDays > 0, stored?.allows(token) == true, view.ring?.restoration?.isUnderWay != true else { return }
+        guard idleDays > 0, stored?.allows(token) == true, !view.isRestoring(for: Address(token.user)) else { return }
         let time: WallTime = view.clock.visitTime(now: now)
         let rewoundAt: WallTime = min(view.rewind(of: Address(token.user))?.restoredAt ?? 0, time)
         account?.renewVisits(at: rewoundAt)
@@ -41,9 +41,7 @@ package struct Login {
     /// Welcomes the session, or refuses it.
     package func admit(_ state: inout GatewaySession, _ view: GatewayView, into output: inout [SessionAction]) {
         // The connection may be older than the restore, which has not written all devices and removals yet.
-        // A traveller also waits for its home: until then `lostTimes` lacks that restore, and nothing would go again.
-        let ofHome: Restoration? = view.restoration(of: Address(token.user))
-        guard view.ring?.restoration?.isUnderWay != true, ofHome?.isUnderWay != true else {
+        guard !view.isRestoring(for: Address(token.user)) else {
             return state.machine.refused(Login.restoring, into: &output)
         }
         guard let stored, let account, account.allows(token) else {
@@ -54,7 +52,7 @@ package struct Login {
         state.tokenMark = stored.tokenMark(of: token.device) ?? 0
         state.batches.devicesChanged(count: stored.devices.count)
         let addedAt = account.devices.first { $0.id == token.device }?.addedAt ?? 0
-        let restoration = ofHome.flatMap { addedAt < $0.restoredAt ? $0 : nil }
+        let restoration = view.restoration(of: user).flatMap { addedAt < $0.restoredAt ? $0 : nil }
         state.machine.authenticated(
             user: user, device: token.device, ownDevices: account.devices.map(\.id), nodes: view.nodesToTell(session),
             endingDevices: account.endingDevices(idleDays: idleDays),
