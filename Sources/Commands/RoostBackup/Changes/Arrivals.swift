@@ -14,7 +14,8 @@ struct Arrivals {
         var changes: RegisterChanges = RegisterChanges()
         try changes.add(encoded: encoded)
         let arrived: [Address] = changes.arrived
-        guard !arrived.isEmpty, let slots = SlotCount(try await cluster.facts().slots) else { return }
+        guard !arrived.isEmpty else { return }
+        let slots: SlotCount = try await cluster.facts().slotCount()
         var (portion, size): ([[UInt8]], Int) = ([], 0)
         for (slot, wholes) in Dictionary(grouping: arrived, by: { Int(slots.slot(of: $0).index) }) {
             // A read goes by the slot's latest listing.

@@ -40,7 +40,7 @@ struct UndoneAccounts {
     mutating func compare(
         with files: [ChangeName], since lossAt: WallTime, in saved: ChangeArchive, _ facts: ClusterFacts
     ) async throws -> Bool {
-        guard let slots = SlotCount(facts.slots) else { throw BackupError.invalidAnswer(name: "the slots") }
+        let slots: SlotCount = try facts.slotCount()
         var (all, recent): (RegisterChanges, RegisterChanges) = (RegisterChanges(), RegisterChanges())
         var (chosen, isRecent): (Set<String>, Bool) = ([], false)
         for file in files where chosen.count < Self.namesMax {

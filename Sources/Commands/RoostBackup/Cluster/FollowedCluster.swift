@@ -57,3 +57,10 @@ public protocol FollowedCluster: Sendable {
     /// Makes it record a loss that it has not noticed. It rewinds only if that is certain.
     func recordOlderCopy(isCertain: Bool) async throws
 }
+
+extension ClusterFacts {
+    func slotCount() throws -> SlotCount {
+        guard let count = SlotCount(slots) else { throw BackupError.invalidAnswer(name: "the slots") }
+        return count
+    }
+}

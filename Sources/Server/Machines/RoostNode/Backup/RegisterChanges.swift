@@ -16,7 +16,7 @@ public struct RegisterChanges: Sendable {
     /// The users, groups and other records that have changed.
     public var names: [String] { accounts.keys.map(\.text) }
 
-    /// The users whose changes end a move into this region, in their order.
+    /// The users who have moved into this region, or have stayed after a failed move, in their order.
     public var arrived: [Address] {
         accounts.keys.filter { whole in
             whole.kind == .user && HomeMark(stored: accounts[whole]?[whole.part(.home)]?.value ?? [])?.stage == .here
@@ -75,10 +75,16 @@ public struct RegisterChanges: Sendable {
         guard let whole = Address(name), let changed = accounts.removeValue(forKey: whole) else { return nil }
         var bytes: [UInt8]? = bytes
         var old: SavedAccount = if let bytes { try SavedAccount(decoding: bytes) } else { SavedAccount(whole) }
+        var records: [ReplicaRecord] = changed.sorted { $0.key < $1.key }.map { .register(key: $0.key, $0.value) }
         if let arrival = arrivals.removeValue(forKey: whole), old.homeMark?.precedes(arrival.mark) != false {
-            (bytes, old) = (arrival.bytes, try SavedAccount(decoding: arrival.bytes))
+            let (later, key): (SavedAccount, Address) = (try SavedAccount(decoding: arrival.bytes), whole.part(.backup))
+            let (saved, newer): (RegisterState, RegisterState) = (old.register(key), later.register(key))
+            // A newer list of chat backups can name files that this region's backup lacks.
+            if !saved.value.isEmpty, !newer.value.isEmpty, changed[key] == nil, !Self.releases(old, changed) {
+                records.append(.register(key: key, saved.decided(above: newer.promised, by: 1)))
+            }
+            (bytes, old) = (arrival.bytes, later)
         }
-        let records: [ReplicaRecord] = changed.sorted { $0.key < $1.key }.map { .register(key: $0.key, $0.value) }
         guard Self.releases(old, changed) else { return try SavedAccount.adding(records, to: bytes, of: whole) }
         // The mailbox and the registers that are not followed belong to the former holder.
         let kept: [ReplicaRecord] = old.records.map(\.record).filter {
