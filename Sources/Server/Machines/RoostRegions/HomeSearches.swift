@@ -56,6 +56,9 @@ public struct HomeSearches<Waiter: Hashable & Sendable>: Sendable {
     public mutating func endPauses() {
         for index in searches.values.indices {
             searches.values[index].pause = .milliseconds(50)
+            // That region's former silence must fail no new operation.
+            searches.values[index].isStuck = false
+            if searches.values[index].answers.values.contains(.silent) { searches.values[index].attempt = nil }
             if searches.values[index].attempt == nil { searches.values[index].dueAt = .zero }
         }
     }
