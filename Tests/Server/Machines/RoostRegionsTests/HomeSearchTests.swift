@@ -35,6 +35,16 @@ struct HomeSearchTests {
         #expect(searches.isStuck(bob))
     }
 
+    @Test mutating func theSilenceOfARegionEndsWithItsReturn() {
+        answer(.unknown, .silent)
+        searches.tick(now: .zero + .seconds(2), into: &actions)
+        answer(nil, .silent, attempt: 2)
+        searches.endPauses()
+        #expect(!searches.isStuck(bob))
+        searches.tick(now: .zero + .seconds(2), into: &actions)
+        #expect(actions == [.ask(bob, in: europe, attempt: 3), .ask(bob, in: asia, attempt: 3)])
+    }
+
     @Test mutating func aMovedNameIsVacantOnlyIfItsHomeSaysSoAfterTheMove() {
         answer(.away(HomeMark(version: 1, region: asia, stage: .gone)), .unknown)
         #expect(actions.isEmpty)
