@@ -1,5 +1,7 @@
 """A script cannot look at the screen, so it must neither reach a wrong reader nor take a failure for success."""
 
+import shutil
+
 from harness import build
 from harness.operating import finish
 from terminal.test_failures import Device
@@ -25,6 +27,17 @@ def test_a_stranger_with_the_name_of_a_group_gets_nothing(start_cluster, tmp_pat
     pipe(carol, "/contact team")
     carol.roost("send", "team", "for a contact")
     assert sorted(stranger.texts(3)) == ["for a contact", "for the person", "known by now"]
+
+
+def test_the_sample_of_a_waiting_send_goes_to_the_person_and_not_to_the_group(start_cluster, tmp_path):
+    [node] = start_cluster(1, slots=8).nodes
+    alice, _, stranger = (Device(name, node, tmp_path, None) for name in ("alice", "bob", "team"))
+    pipe(alice, "/group Team bob")
+    alice.roost("send", "bob", "first")
+    [spool] = alice.folder.rglob("spool")
+    shutil.copytree(build.ROOT / "Tests/released/records/spool", spool, dirs_exist_ok=True)
+    alice.roost("send", "@team", "later")
+    assert sorted(stranger.texts(2)) == ["for the person", "later"]
 
 
 def test_a_logout_that_fails_exits_with_1(start_cluster, tmp_path):

@@ -348,6 +348,13 @@ def test_the_sample_is_restored_with_its_changes_or_without(site):
     assert site.users() == {"alice": "active"}
 
 
+def test_the_sample_with_an_arrival_has_its_message(site):
+    site.target = [SAMPLE.with_name("arrival-1")]
+    # The backup has only the copy for the sender's second device.
+    assert site.restore("--alone")["messages"] == 2
+    assert site.users() == {"ada": "active", "bob": "active"}
+
+
 @pytest.mark.parametrize(("ending", "harm", "users"), [
     ("2.piece", "delete", {"alice": "active"}),
     ("2.piece", "exchange", {"alice": "active"}),

@@ -3,6 +3,7 @@
 import base64
 import contextlib
 import json
+import os
 import re
 import resource
 import subprocess
@@ -154,6 +155,23 @@ class LostRegion(Globe):
             self.assertEqual(admin(self.asia, f"queue?user={device.name}")["messages"], 1)
             with device.session() as socket:
                 read(socket, text)
+
+    def test_the_saved_chat_backup_of_who_leaves_and_returns_still_opens(self):
+        def terminal(device, *words, **options):
+            login = "--user", "mover", "--password", PASSWORD, "--node", self.asia.url
+            environment = {**os.environ, "XDG_STATE_HOME": str(self.asia.folder / device)}
+            return finish(self.roost, *words, *login, env=environment, **options).stdout
+
+        terminal("first", "send", "mover", "saved", "--register")
+        code = re.search(r"\w{4}([- ]\w{4}){5,}", terminal("first", "recovery", "new"))[0]
+        with self.following():
+            for text in "later", "latest":
+                terminal("first", "send", "mover", text)
+                terminal("first", "recovery", "save")
+            self.move("europe")
+            self.move("asia")
+        self.come_back()
+        self.assertIn("Messages restored: 1.", terminal("next", "recovery", "use", input=code + "\n"))
 
     @contextlib.contextmanager
     def following(self):

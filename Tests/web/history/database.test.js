@@ -5,7 +5,9 @@ import { states } from "../../../Sources/Web/encryption/report.js";
 import { answerFileRequest } from "../../../Sources/Web/files/requests.js";
 import { Database, DatabaseClosed } from "../../../Sources/Web/history/database.js";
 import { openDatabase } from "../../../Sources/Web/history/schema.js";
+import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { completed, result } from "../../../Sources/Web/history/transaction.js";
+import { savedOf } from "../../../Sources/Web/history/transfer.js";
 import { same, test } from "../suite.js";
 
 const account = { user: "mira", device: "7" };
@@ -90,6 +92,13 @@ if (typeof document !== "undefined") {
         await save(database, received(1));
         same(await texts(database), ["message 1", "message 2"]);
         same((await database.chats())[0].last?.text, "message 2");
+    }));
+
+    test("stored doubts about a tick keep its place out of a backup", () => withDatabase(async (database) => {
+        const sample = await (await fetch(new URL("../../released/records/browser-ticks", import.meta.url))).json();
+        await save(database, own(1, {}));
+        const entry = { ...(await database.entries("jonas"))[0], tick: ticks.sent, origin: ["7", "1", 1] };
+        same([{}, ...sample].map((fields) => !!savedOf({ ...entry, ...fields })?.origin), [true, false, false]);
     }));
 
     test("stored marks of copies open, and have a limit", () => withDatabase(async (database) => {
