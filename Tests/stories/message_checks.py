@@ -37,18 +37,10 @@ def needs_sender(world, device, message):
     return not is_watched(world, message) and shows_gap(device, message)
 
 
-def sees_gap_in_group(world, reader, message):
-    """A new device may not know the title yet."""
-    place = rf"@({message.chat.name}{message.chat.born}|~\w+)"
-    return any(shows_gap(device, message, place) for device in devices_ever(world, reader))
-
-
-def has_left_without_devices(world, reader, message):
-    """Only the reader could tell of that loss, and can no longer write to the group.
-
-    The author notices a restore anyway, unless the second turn has reached the reader's mailbox."""
+def has_left_without_devices(reader, message):
+    """Only the reader could tell of that loss, and can no longer write to the group. A restore is noticed anyway."""
     has_left = isinstance(message.chat, Group) and reader not in message.chat.members
-    needs_reader = reader not in message.at_risk or not reader.exists or sees_gap_in_group(world, reader, message)
+    needs_reader = reader not in message.at_risk or not reader.exists
     return has_left and needs_reader and not set(message.due[reader]) & set(reader.devices)
 
 
@@ -82,7 +74,9 @@ def is_author_warned(world, reader, message):
     """A reader's report goes to the group, which the author has left. Both must be told what they can know."""
     title = f"{message.chat.name}{message.chat.born}"
     is_warned = f"{title}: if an earlier message of yours has one tick" in printed_after(world, message)
-    return is_warned and sees_gap_in_group(world, reader, message) and mark(world, message) == "✓"
+    # A new device may not know the title yet.
+    sees_gap = any(shows_gap(device, message, rf"@({title}|~\w+)") for device in devices_ever(world, reader))
+    return is_warned and sees_gap and mark(world, message) == "✓"
 
 
 def is_blocked_again(world, reader, message):
@@ -140,7 +134,7 @@ def ticks(world):
         if state == "✓" and world.model.holder(message.chat.name) is message.chat and message.chat.state == "lost":
             yield Finding(TOLD_RULE, f"the lost {message.chat.name} lacks {message.text}")
         for reader in message.due:
-            if state in TOLD or has_shown(world, reader, message) or has_left_without_devices(world, reader, message):
+            if state in TOLD or has_shown(world, reader, message) or has_left_without_devices(reader, message):
                 continue
             detail = f"{reader.name} lacks {message.text} {state}"
             if state == "✓✓" and isinstance(message.chat, Group) and reader in message.chat.members:
