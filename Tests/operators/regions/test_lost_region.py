@@ -156,22 +156,36 @@ class LostRegion(Globe):
             with device.session() as socket:
                 read(socket, text)
 
-    def test_the_saved_chat_backup_of_who_leaves_and_returns_still_opens(self):
-        def terminal(device, *words, **options):
-            login = "--user", "mover", "--password", PASSWORD, "--node", self.asia.url
-            environment = {**os.environ, "XDG_STATE_HOME": str(self.asia.folder / device)}
-            return finish(self.roost, *words, *login, env=environment, **options).stdout
+    def terminal(self, node, *words, device="first", **options):
+        login = "--user", "mover", "--password", PASSWORD, "--node", node.url
+        environment = {**os.environ, "XDG_STATE_HOME": str(self.asia.folder / device)}
+        return finish(self.roost, *words, *login, env=environment, **options).stdout
 
-        terminal("first", "send", "mover", "saved", "--register")
-        code = re.search(r"\w{4}([- ]\w{4}){5,}", terminal("first", "recovery", "new"))[0]
+    def new_code(self, node):
+        return re.search(r"\w{4}([- ]\w{4}){5,}", self.terminal(node, "recovery", "new"))[0] + "\n"
+
+    def test_the_saved_chat_backup_of_who_leaves_and_returns_still_opens(self):
+        self.terminal(self.asia, "send", "mover", "saved", "--register")
+        code = self.new_code(self.asia)
         with self.following():
             for text in "later", "latest":
-                terminal("first", "send", "mover", text)
-                terminal("first", "recovery", "save")
+                self.terminal(self.asia, "send", "mover", text)
+                self.terminal(self.asia, "recovery", "save")
             self.move("europe")
             self.move("asia")
         self.come_back()
-        self.assertIn("Messages restored: 1.", terminal("next", "recovery", "use", input=code + "\n"))
+        self.assertIn("Messages restored: 1.", self.terminal(self.asia, "recovery", "use", device="next", input=code))
+
+    def test_a_chat_backup_for_a_new_code_from_abroad_is_not_displaced(self):
+        self.terminal(self.asia, "send", "mover", "saved", "--register")
+        self.new_code(self.asia)
+        with self.following():
+            self.move("europe")
+            self.terminal(self.europe, "send", "mover", "abroad")
+            code = self.new_code(self.europe)
+            self.move("asia")
+        self.come_back()
+        self.assertIn("Messages restored: 2.", self.terminal(self.asia, "recovery", "use", device="next", input=code))
 
     @contextlib.contextmanager
     def following(self):

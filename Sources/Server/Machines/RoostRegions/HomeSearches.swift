@@ -56,7 +56,7 @@ public struct HomeSearches<Waiter: Hashable & Sendable>: Sendable {
     public mutating func endPauses() {
         for index in searches.values.indices {
             searches.values[index].pause = .milliseconds(50)
-            // That region's former silence must fail no new operation.
+            // It may be the silent one, whose former silence must fail no new operation.
             searches.values[index].isStuck = false
             if searches.values[index].answers.values.contains(.silent) { searches.values[index].attempt = nil }
             if searches.values[index].attempt == nil { searches.values[index].dueAt = .zero }

@@ -77,11 +77,9 @@ public struct RegisterChanges: Sendable {
         var old: SavedAccount = if let bytes { try SavedAccount(decoding: bytes) } else { SavedAccount(whole) }
         var records: [ReplicaRecord] = changed.sorted { $0.key < $1.key }.map { .register(key: $0.key, $0.value) }
         if let arrival = arrivals.removeValue(forKey: whole), old.homeMark?.precedes(arrival.mark) != false {
-            let (later, key): (SavedAccount, Address) = (try SavedAccount(decoding: arrival.bytes), whole.part(.backup))
-            let (saved, newer): (RegisterState, RegisterState) = (old.register(key), later.register(key))
-            // A newer list of chat backups can name files that this region's backup lacks.
-            if !saved.value.isEmpty, !newer.value.isEmpty, changed[key] == nil, !Self.releases(old, changed) {
-                records.append(.register(key: key, saved.decided(above: newer.promised, by: 1)))
+            let later: SavedAccount = try SavedAccount(decoding: arrival.bytes)
+            if changed[whole.part(.backup)] == nil, !Self.releases(old, changed) {
+                records += try old.chatBackups(inPlaceOf: later)
             }
             (bytes, old) = (arrival.bytes, later)
         }
@@ -110,5 +108,23 @@ public struct RegisterChanges: Sendable {
         guard let (key, mark) = changed.first(where: { $0.key.storedKind == .released }) else { return false }
         let saved: RegisterState = account.register(key)
         return saved.merged(with: mark).value != saved.value
+    }
+}
+
+extension SavedAccount {
+    /// A newer list of chat backups can name files that this region's backup lacks. So the saved list outbids it, if
+    /// the present recovery code opens that one.
+    fileprivate func chatBackups(inPlaceOf later: SavedAccount) throws(ByteReaderError) -> [ReplicaRecord] {
+        let key: Address = whole.part(.backup)
+        let (saved, newer): (RegisterState, RegisterState) = (register(key), later.register(key))
+        guard !saved.value.isEmpty, !newer.value.isEmpty, let code = try recoveryKey(),
+            code == (try later.recoveryKey())
+        else { return [] }
+        return [.register(key: key, saved.decided(above: newer.promised, by: 1))]
+    }
+
+    private func recoveryKey() throws(ByteReaderError) -> [UInt8]? {
+        guard let key = whole.publishedKeys else { return nil }
+        return try PublishedKeys(stored: register(key).value)?.recoveryCode?.signingKey
     }
 }

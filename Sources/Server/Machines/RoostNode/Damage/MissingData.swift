@@ -35,9 +35,15 @@ package struct MissingData: Sendable {
         /// Whether the replica cannot name each message that it has lost.
         var isBlind: Bool { hasLostHeads || !accounts.isEmpty }
 
-        /// If all other owners were read and whole, what they lack was never `sent`. Its sender may still be sending it,
-        /// so it must not count as lost.
+        /// If all other owners were read and whole, what they lack was never `sent`. Its sender may still be sending
+        /// it, so it must not count as lost.
         func mayHaveBeenSent(hasReadAll: Bool) -> Bool { !hasReadAll || isDamagedElsewhere }
+
+        /// How long after the damage somebody may still count this owner for something that its repair would forget.
+        func countingTime(hasReadAll: Bool, lacks: (Message) -> Bool) -> TimeSpan {
+            if !mayHaveBeenSent(hasReadAll: hasReadAll), messages.contains(where: lacks) { return GroupRound.timeout }
+            return isBlind ? GatewayMachine.operationDeadline : .seconds(0)
+        }
 
         /// These messages, with neighbours joined.
         func gaps(where isIncluded: (Message) -> Bool) -> [Gap] {

@@ -27,13 +27,8 @@ extension ReplicaMachine {
         missing[slot].mayHaveBeenSent(hasReadAll: hasReadAll) ? missing[slot].gaps(where: accounts.lacks) : []
     }
 
-    /// How long after the damage somebody may still count this owner for something that the repair would just forget.
     func countingTime(of slot: Slot, hasReadAll: Bool) -> TimeSpan {
-        let data: MissingData.OfSlot = missing[slot]
-        if !data.mayHaveBeenSent(hasReadAll: hasReadAll), data.messages.contains(where: accounts.lacks) {
-            return GroupRound.timeout
-        }
-        return data.isBlind ? GatewayMachine.operationDeadline : .seconds(0)
+        missing[slot].countingTime(hasReadAll: hasReadAll, lacks: accounts.lacks)
     }
 
     /// Gives up what a repair has not brought back. It must come before the record that ends the repair. Returns

@@ -94,3 +94,8 @@ public struct KeysChange: RegisterChange, Equatable, Sendable {
         return keys
     }
 }
+
+extension PublishedKeys {
+    /// The account's recovery code.
+    package var recoveryCode: Device? { devices.first { $0.id.isRecoveryCode } }
+}

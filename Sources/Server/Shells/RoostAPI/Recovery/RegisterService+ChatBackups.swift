@@ -40,9 +40,6 @@ extension RegisterService {
 }
 
 extension PublishedKeys {
-    /// The account's recovery code.
-    package var recoveryCode: Device? { devices.first { $0.id.isRecoveryCode } }
-
-    /// The same, unless an operator has ended it.
+    /// The recovery code, unless an operator has ended it.
     var workingCode: Device? { recoveryCode.flatMap { $0.isEndedCode ? nil : $0 } }
 }
