@@ -148,7 +148,7 @@ struct DamagedRecordTests {
         var world = try world(nodes: 3)
         damage(1, on: 0, in: &world, hasLostHeads: true)
         damage(2, on: 1, in: &world, hasLostHeads: isOnBoth)
-        world.cluster.wait(milliseconds: 2000)
+        world.cluster.wait(milliseconds: 7000)
         #expect((world.cluster.rewinds > 0) == isOnBoth)
         if isOnBoth { try world.cluster.rewind() }
         try deleteSegmentAndRestart(&world)
@@ -171,24 +171,38 @@ struct DamagedRecordTests {
         expectLoss(of: 3, in: &world)
     }
 
+    private func storeFourth(at node: Int, in world: inout World) {
+        let (ids, body) = (world.cluster.ids, MessageContent(body: [4]).bytes)
+        let batch = ReplicaRequest.Replicate(
+            token: 0, recipient: Address(world.bob), sender: Address(world.ann), key: key,
+            messages: [
+                .init(
+                    number: 4, bodyHash: SHA256.hash64(body), sentAt: world.cluster.wallTime, isRetry: true, body: body)
+            ])
+        let version = world.cluster.ring.version(of: world.slot)
+        let request = ReplicaRequest(slot: world.slot, version: version, kind: .replicate(batch))
+        world.cluster.act(at: node) { $0.peerSent(.request(request), from: ids[node], now: $1, into: &$2) }
+    }
+
+    @Test func `a loss is recorded if the first copy was damaged before the second was stored`() throws {
+        var world = try world(nodes: 3)
+        for node in 0..<2 {
+            storeFourth(at: node, in: &world)
+            damage(4, on: node, in: &world)
+            world.cluster.wait(milliseconds: 2000)
+        }
+        #expect(world.cluster.losses.first?.messages.count == 1)
+    }
+
     @Test func `no other owners confirm the retry of a message that a repair gives up`() throws {
         var world = try world(nodes: 3)
-        func store(at node: Int) {
-            let (ids, body) = (world.cluster.ids, MessageContent(body: [4]).bytes)
-            let batch = ReplicaRequest.Replicate(
-                token: 0, recipient: Address(world.bob), sender: Address(world.ann), key: key,
-                messages: [.init(number: 4, bodyHash: SHA256.hash64(body), sentAt: 1, isRetry: true, body: body)])
-            let version = world.cluster.ring.version(of: world.slot)
-            let request = ReplicaRequest(slot: world.slot, version: version, kind: .replicate(batch))
-            world.cluster.act(at: node) { $0.peerSent(.request(request), from: ids[node], now: $1, into: &$2) }
-        }
-        store(at: 0)
+        storeFourth(at: 0, in: &world)
         damage(4, on: 0, in: &world)
         damage(1, on: 1, in: &world)
         for _ in 0..<200 where world.cluster.losses.isEmpty { world.cluster.wait(milliseconds: 10) }
         try #require(!world.cluster.losses.isEmpty)
         world.cluster.logged = [:]
-        for node in 1...2 { store(at: node) }
+        for node in 1...2 { storeFourth(at: node, in: &world) }
         #expect(world.cluster.logged.values.joined().isEmpty)
     }
 
@@ -207,7 +221,7 @@ struct DamagedRecordTests {
         damage(3, on: 1, in: &world)
         world.cluster.act(at: 0) { $0.timerFired(now: $1 + .milliseconds(100), wallTime: 0, into: &$2) }
         #expect(world.cluster.machines.map { $0[0].counts.slotsQuarantined } == [1, 1])
-        world.cluster.wait(milliseconds: 3000)
+        world.cluster.wait(milliseconds: 8000)
         #expect(world.cluster.machines.map { $0[0].counts.slotsQuarantined } == [0, 0])
         #expect(world.cluster.losses.first?.messages.count == 1)
     }
@@ -217,7 +231,7 @@ struct DamagedRecordTests {
         damage(3, on: 0, in: &world, hasLostHeads: true)
         damage(2, on: 1, in: &world)
         world.cluster.machines[1][0].setDiskFull(true)
-        world.cluster.wait(milliseconds: 1000)
+        world.cluster.wait(milliseconds: 6000)
         try #require(world.cluster.rewinds > 0)
         try world.cluster.rewind()
         world.cluster.wait(milliseconds: 1000)

@@ -148,7 +148,7 @@ struct IdleAccountTests {
         try world.rest()
         if isLoaded { _ = world.cluster.connect(world.bob, 3) }
         world.cluster.damage(world.slot, on: 0) { if case .bundle = $0 { true } else { false } }
-        world.cluster.wait(milliseconds: 1000)
+        world.cluster.wait(milliseconds: 6000)
         #expect(world.stored(key, for: world.bob) == [1, 2])
         world.cluster.clean(0)
         try world.cluster.restart(0)

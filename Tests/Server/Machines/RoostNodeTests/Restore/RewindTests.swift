@@ -55,7 +55,7 @@ struct RewindTests {
     @Test(arguments: [1, 3], [false, true]) func `a group uses no number again`(nodes: Int, isIdle: Bool) throws {
         var test = try RewindTests(nodes: nodes, isIdle: isIdle)
         try test.loseEnds()
-        test.world.cluster.wait(milliseconds: 2000)
+        test.world.cluster.wait(milliseconds: 7000)
         try #require(test.world.cluster.rewinds > 0)
         try test.world.cluster.rewind()
         let requests = test.world.cluster.rewinds
