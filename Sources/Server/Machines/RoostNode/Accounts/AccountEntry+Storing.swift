@@ -74,7 +74,7 @@ extension AccountEntry {
                 expiryQueue.note(expiry, in: batch.recipient)
                 let head = ReplicaRecord.MessageHead(
                     recipient: batch.recipient, sender: batch.sender, key: batch.key, number: message.number,
-                    bodyHash: message.bodyHash, sentAt: message.sentAt, expiry: expiry)
+                    bodyHash: message.bodyHash, sentAt: date(message.sentAt), expiry: expiry)
                 add(head, bodyBytes: message.body.count)
                 // Almost all messages are plain.
                 if message.body.first != 0 {
@@ -208,7 +208,7 @@ extension AccountEntry {
                 upTo = upTo.previous
                 let head = ReplicaRecord.MessageHead(
                     recipient: address, sender: fanOut.group, key: key, number: last.number, bodyHash: 0,
-                    sentAt: last.sentAt, expiry: .expired)
+                    sentAt: date(last.sentAt), expiry: .expired)
                 add(head, bodyBytes: last.leftOutNotice.count)
                 records.append(.message(head))
             }

@@ -21,6 +21,8 @@ package struct AccountEntry: Sendable {
     var mailbox = Mailbox()
     private(set) var register: StoredRegister?
     var lastSeen = LastSeen()
+    /// The last release of the name, as far as this replica knows.
+    private var release: ReleaseMark = ReleaseMark(time: 0)
     private(set) var subscriptions: [Subscription] = []
     /// The state of the account, as far as this replica knows.
     private(set) var accountState = Account.State.active
@@ -111,11 +113,15 @@ package struct AccountEntry: Sendable {
     }
 
     /// Drops what former holders of the name have left. The log and outdated copies still have their mailbox, and the
-    /// account no longer says that it was deleted. What comes later stays whatever its time is: a clock may be wrong.
-    mutating func forgetAll(before release: WallTime, freed: inout FreedSpace) {
-        mailbox.forgetAll(before: release, freed: &freed)
-        if lastSeen.time < release { deleteLastSeen(freed: &freed) }
+    /// account no longer says that it was deleted.
+    mutating func forgetAll(before mark: ReleaseMark, freed: inout FreedSpace) {
+        release = mark
+        mailbox.forgetAll(before: mark.time, freed: &freed)
+        if lastSeen.time < mark.time { deleteLastSeen(freed: &freed) }
     }
+
+    /// The time of a new message in this mailbox. A replay or a copy may meet the release after the message.
+    mutating func date(_ sentAt: WallTime) -> WallTime { release.date(sentAt) }
 
     /// Drops all data and sessions. The log records become dead.
     package mutating func wipe(sessions: inout SessionTable, freed: inout FreedSpace) {

@@ -5,7 +5,7 @@ import RoostRing
 import RoostServerCore
 
 /// Fan-out on the replica side: storing a group's messages for the members whose mailboxes are here. All mailboxes
-/// share one log record per message, except for those that have a part of their own in a divided one.
+/// share one log record per message, except for those that have a part or a date of their own.
 extension ReplicaMachine {
     /// Stores group messages for mailboxes of this shard. Recipients whose slot has another version are left out, and
     /// the sequencer sends them again.
@@ -40,13 +40,15 @@ extension ReplicaMachine {
             for (place, recipient) in recipients.enumerated() {
                 let part = own[recipient.member]
                 let index: Int = enter(recipient.member, of: recipient.slot)
+                head.sentAt = accounts[index].date(message.sentAt)
+                defer { head.sentAt = message.sentAt }
                 let decision: AppendDecision = accounts[index].append(
                     header, head, bodyBytes: (part ?? rest).bytes.count, since: recipient.since,
                     limits: accounts.limits, freed: &freed)
                 switch decision {
                 case .append:
                     expiryQueue.note(head.expiry, in: recipient.member)
-                    if let part {
+                    if let part = head.sentAt == message.sentAt ? part : part ?? rest {
                         var single = head
                         single.recipients = [recipient]
                         heads.append(single)

@@ -75,10 +75,9 @@ extension ReplicaMachine {
             let length = UInt32(PublishedKeys.length(stored: state.value))
             accounts[user]?.tellAll(.keysChanged(length: length), into: &actions)
         case (.released, _):
-            guard let time: WallTime = ReleaseMark(stored: state.value)?.time,
-                time != ReleaseMark(stored: old.value)?.time ?? 0, let index = accounts.index(of: user)
-            else { break }
-            accounts[index].forgetAll(before: time, freed: &freed)
+            guard let mark = ReleaseMark(stored: state.value), mark != ReleaseMark(stored: old.value) else { break }
+            let holder: Int = enter(user, of: slot)
+            accounts[holder].forgetAll(before: mark, freed: &freed)
         default: break
         }
         switch source {

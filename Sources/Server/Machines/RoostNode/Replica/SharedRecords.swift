@@ -21,6 +21,8 @@ package struct SharedRecords: Sendable {
         let group: Address
         let number: StreamNumber
         let bodyHash: UInt64
+        /// The new holder of a name may have a later time, and the cleaner gives guests the time of their host.
+        let sentAt: WallTime
     }
 
     private struct Share: Sendable {
@@ -126,7 +128,7 @@ package struct SharedRecords: Sendable {
 
     /// The record for one member's group message; `nil` while the log writes the same body.
     mutating func record(for head: ReplicaRecord.FanOutHead, bodyHash: UInt64, body: [UInt8]) -> CopiedRecord? {
-        let name = Name(group: head.group, number: head.number, bodyHash: bodyHash)
+        let name = Name(group: head.group, number: head.number, bodyHash: bodyHash, sentAt: head.sentAt)
         if let location = copied[name], takesGuests(at: location) {
             return CopiedRecord(record: .sharing(head, body: location))
         }

@@ -11,6 +11,15 @@ public struct ReleaseMark: Equatable, Sendable {
         self.time = time
     }
 
+    /// The mark of the next release. It covers all that this one has dated, also if the clock is behind.
+    public func next(at now: WallTime) -> ReleaseMark { ReleaseMark(time: max(now, nextSecond + .milliseconds(1))) }
+
+    /// The time with which a message for the new holder is stored: never before the release.
+    @inlinable public func date(_ sentAt: WallTime) -> WallTime { sentAt < time ? nextSecond : sentAt }
+
+    /// A finished stream knows its time only in seconds.
+    @usableFromInline var nextSecond: WallTime { WallTime(clamping: (time.seconds + 1) * 1000) }
+
     /// Decodes a register's value; `nil` if it has no mark. A later release may append fields.
     public init?(stored value: [UInt8]) {
         var reader = ByteReader(value)

@@ -33,9 +33,10 @@ package struct NameRelease: Sendable {
             case .keep, .byOwners:
                 break
             case .markReleased:
-                let now: WallTime = WallClock.now
-                try await write(ReleaseMark(time: now).encode(), to: user.part(kind))
-                try await access.registers.noteRelease(of: name, at: now)
+                let last: WallTime = try await access.releaseTime(of: name) ?? 0
+                let mark: ReleaseMark = ReleaseMark(time: last).next(at: WallClock.now)
+                try await write(mark.encode(), to: user.part(kind))
+                try await access.registers.noteRelease(of: name, at: mark.time)
             case .makeStranger:
                 knew += try await everybody.mapSideBySide { try await makeStranger(to: $0) }.count { $0 }
             case .endInvitations:

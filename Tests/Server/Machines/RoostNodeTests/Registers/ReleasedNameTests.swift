@@ -1,0 +1,73 @@
+import RoostCore
+import RoostMessages
+import RoostNode
+import RoostRegisters
+import RoostServerCore
+import Testing
+
+/// Bob's name is released while the clock is an hour ahead.
+@Suite struct ReleasedNameTests {
+    private let mark: ReleaseMark = ReleaseMark(time: 1_700_003_600_500)
+
+    private func release(_ world: inout IdleAccountTests.World, _ new: ReleaseMark, after old: [UInt8] = []) {
+        let key: Address = Address(world.bob).part(.released)
+        _ = world.cluster.ask(.change(key, .replace(old, with: new.encode())))
+    }
+
+    /// Restarts node 0 with the mark behind all messages, where the cleaner may put it.
+    private func replayMarkLast(_ world: inout IdleAccountTests.World) throws {
+        let key: Address = Address(world.bob).part(.released)
+        let marks: [ReplicaRecord] = world.cluster.logged[0, default: []].filter { $0.user == key }
+        let heads: [[UInt8]] = marks.map { $0.logRecord(slot: world.slot).head }
+        world.cluster.removeRecords(on: 0) { record, _ in heads.contains(record.head) }
+        try world.cluster.restart(0)
+        release(&world, mark)
+        try world.cluster.restart(0)
+    }
+
+    @Test(arguments: [false, true]) func `a late mark drops only the former holder's messages`(restarts: Bool) throws {
+        var world = try IdleAccountTests.World(evicts: false)
+        let cat: UserName = try world.cluster.createUser("cat", devices: [5])
+        let former: ShardCluster.Client = world.cluster.connect(cat, 5)
+        world.cluster.send(1, to: "bob", from: former)
+        release(&world, mark)
+        if restarts { try world.cluster.restart(0) }
+        world.send(2)
+        try replayMarkLast(&world)
+        #expect(world.waiting() == [1, 2])
+    }
+
+    @Test func `the messages of an idle holder outlast the cleaning of its bundle`() throws {
+        var world = try IdleAccountTests.World()
+        release(&world, mark)
+        try world.rest()
+        world.send(2)
+        try world.rest()
+        world.send(1)
+        world.cluster.clean(0)
+        try world.cluster.restart(0)
+        #expect(world.waiting() == [1, 2, 3])
+    }
+
+    @Test func `a group's message has a later time only for the new holder`() throws {
+        var world = try IdleAccountTests.World(evicts: false)
+        let (ann, bob): (UserName, UserName) = (world.ann, world.bob)
+        release(&world, mark)
+        _ = try world.cluster.createGroup(77, of: [ann, bob])
+        for case .fanOut(let head) in world.cluster.logged[0, default: []] {
+            let members: [Address] = head.recipients.map(\.member)
+            #expect(members == [Address(head.sentAt > mark.time ? bob : ann)])
+        }
+        try replayMarkLast(&world)
+        #expect(world.waiting().count == 1)
+    }
+
+    @Test func `the next release drops them, also if the clock is still behind`() throws {
+        var world = try IdleAccountTests.World(evicts: false)
+        release(&world, mark)
+        world.send(2)
+        let next: ReleaseMark = mark.next(at: world.cluster.wallTime)
+        release(&world, next, after: mark.encode())
+        #expect(world.waiting().isEmpty)
+    }
+}
