@@ -143,7 +143,9 @@ extension ClusterProcessTests {
                 try await carol.has("three")
                 try await bob.send("still here?", to: hens)
                 try await bob.has("still here?") { $0.status == .failed }
-                #expect(try await carol.texts(in: hens) == ["two", "three"])
+                // Carol does not watch the group, so her message has one tick.
+                let warning = "bob is no longer in the group. Former members may lack your earlier messages"
+                #expect(try await carol.texts(in: hens) == ["two", warning, "three"])
                 #expect(try await bob.texts(in: hens) == ["one", "two", "still here?"])
                 for client in [alice, bob, carol] { #expect(await client.decryptionFailures == [:]) }
             }

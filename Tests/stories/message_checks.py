@@ -37,13 +37,6 @@ def needs_sender(world, device, message):
     return not is_watched(world, message) and shows_gap(device, message)
 
 
-def has_left_without_devices(reader, message):
-    """Only the reader could tell of that loss, and can no longer write to the group. A restore is noticed anyway."""
-    has_left = isinstance(message.chat, Group) and reader not in message.chat.members
-    needs_reader = reader not in message.at_risk or not reader.exists
-    return has_left and needs_reader and not set(message.due[reader]) & set(reader.devices)
-
-
 def printed_after(world, message):
     return world.devices[message.device].output().partition(message.text)[2]
 
@@ -64,10 +57,13 @@ def is_left_out(world, reader, message):
     return isinstance(message.chat, Group) and warned > trusted
 
 
-def is_named_as_former_member(world, reader, message):
-    """A group's marks speak of its present members. After a restore, a line names a former one."""
-    is_named = f"lost your messages to {reader.name}," in printed_after(world, message)
-    return isinstance(message.chat, Group) and reader in message.at_risk and is_named
+def is_warned_of_former_member(world, reader, message):
+    """A group's marks speak of its present members. One line stands for all former ones, but a restore names each."""
+    if not isinstance(message.chat, Group):
+        return False
+    line = rf"@(?:{message.chat.name}{message.chat.born}|~\w+)[>:] \((\w+) is no longer in the group"
+    named = re.findall(line, printed_after(world, message))
+    return reader.name in named and reader in message.at_risk or bool(named) and reader not in message.chat.members
 
 
 def is_author_warned(world, reader, message):
@@ -76,7 +72,7 @@ def is_author_warned(world, reader, message):
     is_warned = f"{title}: if an earlier message of yours has one tick" in printed_after(world, message)
     # A new device may not know the title yet.
     sees_gap = any(shows_gap(device, message, rf"@({title}|~\w+)") for device in devices_ever(world, reader))
-    return is_warned and sees_gap and mark(world, message) == "✓"
+    return is_warned and (sees_gap or reader not in message.chat.members) and mark(world, message) == "✓"
 
 
 def is_blocked_again(world, reader, message):
@@ -134,12 +130,12 @@ def ticks(world):
         if state == "✓" and world.model.holder(message.chat.name) is message.chat and message.chat.state == "lost":
             yield Finding(TOLD_RULE, f"the lost {message.chat.name} lacks {message.text}")
         for reader in message.due:
-            if state in TOLD or has_shown(world, reader, message) or has_left_without_devices(reader, message):
+            if state in TOLD or has_shown(world, reader, message):
                 continue
             detail = f"{reader.name} lacks {message.text} {state}"
             if state == "✓✓" and isinstance(message.chat, Group) and reader in message.chat.members:
                 yield Finding("no tick of a group's message is false", detail)
-            excuses = is_named_as_former_member, is_author_warned, is_blocked_again
+            excuses = is_warned_of_former_member, is_author_warned, is_blocked_again
             if not any(excuse(world, reader, message) for excuse in excuses):
                 yield Finding(TOLD_RULE, detail)
 

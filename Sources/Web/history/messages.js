@@ -4,7 +4,7 @@ import { signalled } from "./calls.js";
 import { begun, changed, entryOf, isPlaceholder } from "./entry.js";
 import { setLifetime } from "./lifetimes.js";
 import { streamOf } from "./store.js";
-import { hasTwoTicks } from "./ticks.js";
+import { hasTwoTicks, ticks } from "./ticks.js";
 import { collect, result } from "./transaction.js";
 import { answerLatest, goneKey, showsGap } from "./witness.js";
 import { isBarred, isOpenToMembers } from "./writers.js";
@@ -138,7 +138,9 @@ export class Messages {
                 await this.#erase(name, erasedUpToMs);
                 return note({ event: "erased" });
             case "event":
-                if (!["newIdentity", "devicesReplaced"].includes(content.event.event)) return note(content.event);
+                if (!["newIdentity", "devicesReplaced"].includes(content.event.event)) {
+                    return this.#noteReaderLeft(await note(content.event));
+                }
                 // Somebody who is only in a group with this person has no conversation.
                 if (!name.startsWith("~") && !(await this.#store.has(name))) return undefined;
                 await note(content.event);
@@ -167,6 +169,24 @@ export class Messages {
             case "file answer": return this.#store.takeFileAnswer(content.id, author, content.gone);
         }
         return undefined;
+    }
+
+    /**
+     * A former member cannot report what it lacks. One line covers all messages above it, whoever goes later.
+     *
+     * @param {Entry} entry
+     */
+    async #noteReaderLeft({ chat, atMs, event: { event, by, members } }) {
+        const gone = event === "left" ? [by] : event === "removed" && members;
+        if (!gone?.length || gone.includes(this.#user)) return;
+        const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([chat, 0], [chat, Infinity]), "prev");
+        // The echo of a message can come before its `sent`.
+        const [last] = await collect(cursor, 1, (one) =>
+            one.event?.event === "readerLeft" || one.tick === ticks.sent || (one.tick < ticks.sent && one.received));
+        if (!last || last.event?.event === "readerLeft") return;
+        await this.#store.append({
+            chat, author: gone[0], atMs, type: "event", text: "", event: { event: "readerLeft" },
+        });
     }
 
     /**

@@ -155,6 +155,11 @@ private final class ScenarioDevice {
             let json = #"{"event":"demoted","by":"bob","version":2,"members":["\#(rest[0])"]}"#
             let change = try JSONDecoder().decode(RoostClient.GroupChange.self, from: Data(json.utf8))
             try history.receive(entry: .groupChanged(change), arrival(chat, "bob", "0"))
+        case "left", "removed":
+            let members: [String] = rest.count > 1 ? rest[1].components(separatedBy: ",") : []
+            let json = #"{"event":"\#(event)","by":"\#(rest[0])","members":\#(members)}"#
+            let change = try JSONDecoder().decode(RoostClient.GroupChange.self, from: Data(json.utf8))
+            try history.receive(entry: .groupChanged(change), arrival(chat, rest[0], "0"))
         case "wait": break
         default: Issue.record("unknown event \(event)")
         }
@@ -195,6 +200,8 @@ private final class ScenarioDevice {
         case .deleted: return "(gone): \(mark ?? "")"
         case .lifetimeChanged(let seconds): return "(lifetime \(seconds))"
         case .unknown where message.note == .newIdentity: return "(new identity of \(message.author))"
+        case .unknown where message.note == .readerLeft: return "(without \(message.author))"
+        case .groupChanged(let change): return "(\(change.event.rawValue))"
         case .missing where message.note == .expired: return "(expired)"
         default: return "(\(message.body))"
         }

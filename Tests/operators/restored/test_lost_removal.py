@@ -47,6 +47,6 @@ def test_nobody_writes_to_a_returned_member(own_network, roost, port):
         for name in "bob", "carol":
             alice.has(hens, f"Secret of {name}")
         carol.has(hens, "Lost")
-        bob.see("may have lost your messages to eve")
+        bob.see("eve is no longer in the group")
         eve.see("alice removed eve")
         assert "Secret" not in eve.printed()

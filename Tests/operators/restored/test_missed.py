@@ -86,4 +86,4 @@ def test_a_rewind_names_a_former_member_in_spite_of_two_ticks(service):
     ada.write(hens, "Without cyd")
     ada.has(hens, "Without cyd", "✓✓")
     service.operate("losses", "declare", "--yes")
-    ada.see("may have lost your messages to cyd")
+    ada.see("cyd is no longer in the group")

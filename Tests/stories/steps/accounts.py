@@ -192,7 +192,7 @@ class Delete(Step):
             group.unseat(account)
         model.end_files(self.name)
         for message in model.messages:
-            # A group learns only that the account has left.
+            # A group learns that the account has left, but not which messages it lacked.
             if message.chat is not account:
                 message.due.pop(account, None)
 

@@ -155,6 +155,9 @@ class ScenarioDevice {
                 await setWriters(this.database, chat, { admins: [a], sinceMs: timeOf(b) });
                 return [];
             case "demoted": return this.arrival(chat, "bob", "m0", { type: "event", event: { event, members: [a] } });
+            case "left":
+            case "removed":
+                return this.arrival(chat, a, "m0", { type: "event", event: { event, by: a, members: b?.split(",") } });
             case "react":
             case "edit": {
                 const about = new Uint8Array(16).fill(numberOf(b));
@@ -199,6 +202,7 @@ function lineOf({ type, text, tick, loss, event, author, isFolded, reactions = {
     const mark = loss ? [loss.reason, ...loss.readers].join(" ") : Object.keys(ticks)[tick ?? -1];
     if (type === "text" || type === "gone") return shown + (mark ? `: ${mark}` : "");
     if (type !== "event") return type === "lost" ? "(unreadable)" : `(${type})`;
+    if (event.event === "readerLeft") return `(without ${author})`;
     if (event.event === "newIdentity") return `(new identity of ${author})`;
     return event.event === "lifetime" ? `(lifetime ${event.lifetimeS})` : `(${event.event})`;
 }

@@ -70,6 +70,9 @@ extension History {
             if change.ousts(user) { try GroupReach.forget(arrival.conversation, in: self) }
         }
         try report(id) { placeholder == nil ? .message($0) : .changed($0) }
+        if case .groupChanged(let change) = body {
+            try FormerReaders.follow(change, in: arrival.conversation, of: self)
+        }
     }
 
     /// The nodes have dropped messages before this device got them.

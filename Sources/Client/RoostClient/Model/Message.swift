@@ -62,7 +62,7 @@ extension RoostClient {
             public static let memberMissing = Note(rawValue: "memberMissing")
             /// A restore of the server may have undone removals that this device never saw. The body is `unknown`.
             public static let groupRestored: Note = Note(rawValue: "groupRestored")
-            /// A restore may have lost own messages to the author, who is no longer a member. The body is `unknown`.
+            /// The author is no longer a member. Former members may lack own messages. The body is `unknown`.
             public static let readerLeft: Note = Note(rawValue: "readerLeft")
             /// The author has a message of this account that the recovered backup lacked. The body is `unknown`.
             public static let backupOlder = Note(rawValue: "backupOlder")
@@ -154,7 +154,7 @@ private func sentence(of note: RoostClient.Message.Note?, about author: String) 
     case .memberMissing: "a restore of the server has taken \(author) out"
     case .groupRestored:
         "a restore of the server may have brought removed people back: check the members before you write"
-    case .readerLeft: "a restore of the server may have lost your messages to \(author), who is no longer in the group"
+    case .readerLeft: "\(author) is no longer in the group. Former members may lack your earlier messages"
     case .backupOlder:
         "the backup is older than your last message to \(author): the server has given you an older one, "
             + "or the lost device had not saved yet"

@@ -27,8 +27,8 @@ struct ListenCommand: AsyncParsableCommand {
                             memberReturned and memberMissing, when a restore
                             of the server has changed a group;
                             groupRestored, when it may have done so;
-                            readerLeft, when it may have lost own messages
-                            to a former member;
+                            readerLeft, when former members of a group may
+                            lack own messages;
                             changeLost, beside notDelivered, for an own edit,
                             deletion, reaction or vote
               id            the number of the message on this device

@@ -112,8 +112,7 @@ function eventSentence(home, { chat, author, note, event = { event: note }, atMs
             return t("A restore of the server may have brought removed people back. Check the members before you "
                 + "write");
         case "readerLeft":
-            return t("A restore of the server may have lost your messages to {name}, who is no longer in the group",
-                { name });
+            return t("{name} is no longer in the group. Former members may lack your earlier messages", { name });
         case "changeLost": return t("Your edit, deletion, reaction or vote did not reach everybody");
         case "unchanged": return t("Your change was not accepted. {reason}", { reason: reasonOf(event.code) });
         default: return t("Something happened that this version of Roost does not know");

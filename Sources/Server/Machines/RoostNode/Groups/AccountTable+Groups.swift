@@ -101,15 +101,16 @@ extension AccountTable {
         }
     }
 
-    /// The progress of all present members, according to the member list and the receipts known here. Members who
-    /// joined later have missed nothing from before.
+    /// The progress of all members, according to the member list and the receipts known here. Members who joined later
+    /// have missed nothing from before. An ended membership counts until its end is published, so that authors get the
+    /// event before their ticks rise.
     func progress(ofMembersOf group: Address, restoration: Restoration?) -> GroupProgress {
         let known = self[group]?.mailbox.receipts.entries ?? [:]
         var delivered: [StreamNumber] = []
         var read: [StreamNumber] = []
         var lost: [NumberRuns] = []
         var positions = MemberPositions()
-        let members: [Group.Member] = self.list(of: group)?.presentMembers ?? []
+        let members: [Group.Member] = self.list(of: group)?.members ?? []
         let renewal: GroupVersion? = MemberPositions.renewal(of: members) ?? restoration?.groupVersion
         if renewal != nil {
             for (key, entry) in known { positions.note(entry.progress, of: key.reader, on: key.stream.stream) }

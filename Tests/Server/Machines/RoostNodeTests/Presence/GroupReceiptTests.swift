@@ -108,6 +108,19 @@ struct GroupReceiptTests {
         #expect(shown(dave).last == "of 3: 1≥2; read 1≥2")
     }
 
+    @Test(arguments: 0..<3) mutating func `the counts leave out a removed member only after its event`(node: Int) {
+        let alice = watcher(0, at: node)
+        writeFour(alice)
+        _ = shown(alice)
+        edit(.remove([Address(names[2])]), id: 2)
+        var order: [String] = []
+        for frame in cluster.received(alice) {
+            if case .message = frame { order.append("event") }
+            if case .groupReceipt(_, let progress) = frame, progress.members == 2 { order.append("counts") }
+        }
+        #expect(order.first == "event" && order.contains("counts"))
+    }
+
     @Test mutating func `nothing is shown for a group that does not exist`() {
         edit(.dissolve, id: 2)
         #expect(shown(watcher(0)) == ["?"])
