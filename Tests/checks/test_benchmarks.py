@@ -1,5 +1,7 @@
 """Runs each benchmark for a second, so that none of them breaks unnoticed."""
 
+import json
+import runpy
 import shlex
 
 import pytest
@@ -35,6 +37,35 @@ def node(roost, port):
 def test_scenario(node, name):
     output = check(BENCH, *shlex.split(SCENARIOS[name].format(url=node.url)), cwd=node.folder)
     assert ("DRAFT" in output) == build.IS_DRAFT
+
+
+def test_absent_people_get_everything_at_the_end_and_the_warm_up_is_not_counted(node):
+    day = f"mixed {AT_NODE} --people 6 --away 67 --leaving 0 --rate 20 --warmup 1 --seconds 2 --json 1.a.day-20.json"
+    check(BENCH, *day.format(url=node.url).split(), cwd=node.folder)
+    report = json.loads((node.folder / "1.a.day-20.json").read_text())
+    counts = report["counts"]
+    samples = {key: report[key]["percentiles"]["count"] for key in ("shown", "shownInGroups", "generatorLateness")}
+    assert samples["shown"] + samples["shownInGroups"] < counts["received"] / 2
+    assert counts["received"] == report["due"]
+    assert samples["generatorLateness"] == counts["toPeople"] + counts["toSmallGroups"]
+    assert all(report["perMessage"][kind] > 0 for kind in ("cpuMicroseconds", "logBytes", "syncs"))
+    assert "for one message" in check(BENCH, "comparison", "--day", node.folder)
+
+
+def test_a_comparison_shows_both_loads(tmp_path):
+    check(BENCH, *SCENARIOS["floor"].split(), "--json", tmp_path / "run")
+    for server in ("roost-1", "mosquitto"):
+        for kind in ("full", "paced", "single.full", "single.paced"):
+            (tmp_path / f"1.{server}.{kind}.json").symlink_to("run")
+    output = check(BENCH, "comparison", tmp_path)
+    assert "2 in flight" in output and "1 in flight" in output
+    assert "one in flight, one node's rate against Mosquitto's: 1.00" in output
+
+
+@pytest.mark.parametrize("latency, lateness, void", [
+    (40, 30, False), (90, 30, True), (120, 30, True), (120, 5, False), (900, 30, False), (900, 300, True)])
+def test_a_trial_that_the_generator_may_have_decided_is_void(latency, lateness, void):
+    assert runpy.run_path(str(build.ROOT / "bench/capacity"))["is_void"](latency, lateness) == void
 
 
 @pytest.mark.needs("iproute2")

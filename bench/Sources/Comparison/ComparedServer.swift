@@ -5,6 +5,8 @@ enum ComparedServer: String, CaseIterable, Codable {
     case threeNodes = "roost-3"
     case mosquitto
     case ejabberd
+    case nats
+    case natsUnsynced = "nats-unsynced"
 
     var name: String {
         switch self {
@@ -13,6 +15,8 @@ enum ComparedServer: String, CaseIterable, Codable {
         case .threeNodes: "Roost, three nodes"
         case .mosquitto: "Mosquitto, QoS 1"
         case .ejabberd: "ejabberd, XEP-0184"
+        case .nats: "JetStream, synced"
+        case .natsUnsynced: "JetStream, default"
         }
     }
 
@@ -24,6 +28,8 @@ enum ComparedServer: String, CaseIterable, Codable {
         case .threeNodes: "on 2 of 3 disks, synced, then on the third"
         case .mosquitto: "in the memory of 1 process"
         case .ejabberd: "in the memory of 1 process; only the receiver acknowledges"
+        case .nats: "on 2 of 3 servers; each syncs when it stores it"
+        case .natsUnsynced: "on 2 of 3 servers, synced within 2 minutes"
         }
     }
 }

@@ -7,7 +7,8 @@ struct ComparisonCommand: AsyncParsableCommand {
         discussion: """
             The directory contains ROUND.SUBJECT.full.json, ROUND.SUBJECT.paced.json and, if idle sockets were \
             measured, ROUND.SUBJECT.idle.json. Each fixed rate adds ROUND.SUBJECT.rate-RATE.json. If a round of a \
-            server is incomplete, it is left out. With --day, the files are ROUND.SUBJECT.day-RATE.json.
+            server is incomplete, it is left out. With --day, the files are ROUND.SUBJECT.day-RATE.json. The load with \
+            one message in flight has ROUND.SUBJECT.single.full.json and ROUND.SUBJECT.single.paced.json.
             """,
         shouldDisplay: false)
 
@@ -42,17 +43,21 @@ struct ComparisonCommand: AsyncParsableCommand {
     }
 
     private func pairs(among names: Set<String>) throws -> ComparisonReport {
+        try ComparisonReport(rounds("", among: names), oneInFlight: rounds(".single", among: names), versions: version)
+    }
+
+    private func rounds(_ load: String, among names: Set<String>) throws -> [ComparedServer: [ComparisonRound]] {
         let count = names.compactMap { $0.split(separator: ".").first.flatMap { Int($0) } }.max() ?? 0
         var rounds: [ComparedServer: [ComparisonRound]] = [:]
         for round in 1...max(1, count) {
             for server in ComparedServer.allCases {
-                let prefix = "\(round).\(server.rawValue)"
+                let prefix = "\(round).\(server.rawValue)\(load)"
                 guard names.isSuperset(of: ["\(prefix).full.json", "\(prefix).paced.json"]) else { continue }
                 rounds[server, default: []].append(
                     try self.round(prefix, among: names))
             }
         }
-        return try ComparisonReport(rounds, versions: version)
+        return rounds
     }
 
     private func round(_ prefix: String, among names: Set<String>) throws -> ComparisonRound {

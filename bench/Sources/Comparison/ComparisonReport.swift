@@ -65,8 +65,13 @@ struct ComparisonReport: Report, Codable {
     var bodyBytes: Int
     var idleSockets: Int
     var rows: [Row]
+    /// The same with one message in flight; `nil` in older reports, and if that is the `window`.
+    var oneInFlight: [Row]?
 
-    init(_ rounds: [ComparedServer: [ComparisonRound]], versions: [String]) throws {
+    init(
+        _ rounds: [ComparedServer: [ComparisonRound]], oneInFlight: [ComparedServer: [ComparisonRound]],
+        versions: [String]
+    ) throws {
         guard let first = rounds.values.first?.first else { throw BenchFailure("there are no reports to compare") }
         finishedAt = Date.now.formatted(.iso8601)
         machine = try Machine.here()
@@ -76,11 +81,20 @@ struct ComparisonReport: Report, Codable {
         window = first.full.window
         bodyBytes = first.full.bodyBytes
         idleSockets = rounds.values.joined().compactMap(\.idle?.sockets).max() ?? 0
-        rows = ComparedServer.allCases.compactMap { server in rounds[server].map { Row(server, $0) } }
+        rows = ComparisonReport.rows(of: rounds)
+        self.oneInFlight = oneInFlight.isEmpty ? nil : ComparisonReport.rows(of: oneInFlight)
+    }
+
+    private static func rows(of rounds: [ComparedServer: [ComparisonRound]]) -> [Row] {
+        ComparedServer.allCases.compactMap { server in rounds[server].map { Row(server, $0) } }
     }
 
     func row(_ server: ComparedServer) -> Row? {
         rows.first { $0.server == server }
+    }
+
+    func rateWithOneInFlight(_ server: ComparedServer) -> Spread? {
+        (window == 1 ? rows : oneInFlight)?.first { $0.server == server }?.messagesPerSecond
     }
 
     var text: String {
@@ -101,7 +115,7 @@ struct ComparisonReport: Report, Codable {
                     + limited.joined(separator: " and ") + ". The CPU time of a message is not affected.",
             ]
         }
-        let others = rows.flatMap(\.otherCores.rounds)
+        let others = (rows + (oneInFlight ?? [])).flatMap(\.otherCores.rounds)
         if let most = others.max(), let least = others.min(), most > LoadReport.otherCoresMax {
             lines += [
                 "",

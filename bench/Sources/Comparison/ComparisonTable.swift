@@ -3,12 +3,18 @@ struct ComparisonTable {
     let lines: [String]
 
     init(_ report: ComparisonReport) {
-        let base = report.row(.oneNode)
+        let single: [String] = report.oneInFlight.map { [""] + ComparisonTable.load($0, window: 1) } ?? []
+        lines = ComparisonTable.load(report.rows, window: report.window) + single + ComparisonTable.atRates(report)
+    }
+
+    private static func load(_ rows: [ComparisonReport.Row], window: Int) -> [String] {
+        let base = rows.first { $0.server == .oneNode }
         let head = [
-            "", "messages/s", "CPU µs each", "paced at", "p50 ms", "p99 ms", "KB per idle socket", "generator cores",
+            "\(window) in flight", "messages/s", "CPU µs each", "paced at", "p50 ms", "p99 ms", "KB per idle socket",
+            "generator cores",
             "an acknowledged message is",
         ]
-        let rows = report.rows.map { row -> [String] in
+        let cells = rows.map { row -> [String] in
             [
                 row.server.name,
                 ComparisonTable.cell(row.messagesPerSecond, base?.messagesPerSecond, digits: 0),
@@ -21,10 +27,10 @@ struct ComparisonTable {
                 row.promise,
             ]
         }
-        lines = ComparisonTable.aligned([head] + rows) + ComparisonTable.atRates(report)
+        return aligned([head] + cells)
     }
 
-    /// A second table, with all servers at each fixed rate.
+    /// A table, with all servers at each fixed rate.
     private static func atRates(_ report: ComparisonReport) -> [String] {
         let rates = Set(report.rows.flatMap { $0.atRates ?? [] }.map(\.rate)).sorted()
         let rows = rates.flatMap { rate in

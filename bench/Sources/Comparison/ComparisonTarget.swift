@@ -19,6 +19,12 @@ struct ComparisonTarget: Sendable {
         ComparisonTarget(text: "three nodes' rate against ejabberd's", wanted: 1.5, isLeast: true) {
             ratio($0.row(.threeNodes)?.messagesPerSecond, $0.row(.ejabberd)?.messagesPerSecond)
         },
+        ComparisonTarget(text: "one in flight, one node's rate against Mosquitto's", wanted: 1, isLeast: true) {
+            ratio($0.rateWithOneInFlight(.oneNode), $0.rateWithOneInFlight(.mosquitto))
+        },
+        ComparisonTarget(text: "one in flight, three nodes' rate against ejabberd's", wanted: 1.3, isLeast: true) {
+            ratio($0.rateWithOneInFlight(.threeNodes), $0.rateWithOneInFlight(.ejabberd))
+        },
         ComparisonTarget(text: "one node, KB of memory an idle socket", wanted: 6, isLeast: false) {
             $0.row(.oneNode)?.idleBytesPerSocket.map { $0.median / 1000 }
         },

@@ -13,6 +13,9 @@ struct DayComparison: Report {
         let shown: LatencyResult
         let shownInGroups: LatencyResult
         let servers: [ServerUse]
+        let awayPercent: Int
+        let generatorLateness: LatencyResult
+        let perMessage: [NodeWork.Kind: Double]
     }
 
     /// One server at one rate.
@@ -26,6 +29,8 @@ struct DayComparison: Report {
         let groupP99Microseconds: Spread
         /// The share of the deliveries that never happened.
         let missedPercent: Spread
+        let generatorLateP99Microseconds: Spread
+        let perMessage: [NodeWork.Kind: Spread]
 
         init(_ server: String, rate: Int, _ runs: [Run]) {
             (self.server, self.rate) = (server, rate)
@@ -35,6 +40,10 @@ struct DayComparison: Report {
             p99Microseconds = Spread(runs.map { Double($0.shown.percentiles.p99Microseconds) })
             groupP99Microseconds = Spread(runs.map { Double($0.shownInGroups.percentiles.p99Microseconds) })
             missedPercent = Spread(runs.map { 100 * Double($0.due - $0.counts.received) / Double(max(1, $0.due)) })
+            generatorLateP99Microseconds = Spread(runs.map { Double($0.generatorLateness.percentiles.p99Microseconds) })
+            perMessage = Dictionary(grouping: runs.flatMap(\.perMessage), by: \.key).mapValues {
+                Spread($0.map(\.value))
+            }
         }
     }
 
@@ -42,6 +51,7 @@ struct DayComparison: Report {
     let machine: Machine
     let versions: [String]
     let people: Int
+    let awayPercent: Int
     let rows: [Row]
 
     /// Combines the runs of each server.
@@ -49,6 +59,7 @@ struct DayComparison: Report {
         machine = try Machine.here()
         self.versions = versions
         people = runs.values.first?.first?.people ?? 0
+        awayPercent = runs.values.first?.first?.awayPercent ?? 0
         rows = runs.flatMap { server, runs in
             Dictionary(grouping: runs, by: \.ratePerSecond).map { Row(server, rate: $0.key, $0.value) }
         }
@@ -56,18 +67,33 @@ struct DayComparison: Report {
     }
 
     var text: String {
-        let head = ["", "messages/s", "CPU µs a delivery", "p50 ms", "p99 ms", "p99 ms in groups", "missed"]
+        let head = [
+            "", "messages/s", "CPU µs a delivery", "p50 ms", "p99 ms", "p99 ms in groups", "generator late, p99 ms",
+            "missed",
+        ]
         let cells = rows.map { row in
             [row.server, "\(row.rate)", decimal(row.cpuMicrosecondsPerDelivery.median, 0)]
-                + [row.p50Microseconds, row.p99Microseconds, row.groupP99Microseconds].map {
+                + [
+                    row.p50Microseconds, row.p99Microseconds, row.groupP99Microseconds,
+                    row.generatorLateP99Microseconds,
+                ].map {
                     decimal($0.median / 1000, 1)
                 }
                 + ["\(decimal(row.missedPercent.median, 1)) %"]
         }
         let lines = [
-            "compare --day: \(rows.first?.missedPercent.rounds.count ?? 0) round(s), \(people) people. Medians",
+            "compare --day: \(rows.first?.missedPercent.rounds.count ?? 0) round(s), \(people) people, "
+                + "\(awayPercent) % away. Medians",
             "machine: \(machine.cpu), \(machine.cores) cores; " + versions.joined(separator: ", "), "",
         ]
-        return (lines + ComparisonTable.aligned([head] + cells)).joined(separator: "\n")
+        return (lines + ComparisonTable.aligned([head] + cells) + [""] + work).joined(separator: "\n")
+    }
+
+    private var work: [String] {
+        let kinds: [NodeWork.Kind] = NodeWork.Kind.allCases
+        let cells: [[String]] = rows.map { row in
+            [row.server, "\(row.rate)"] + kinds.map { row.perMessage[$0].map { decimal($0.median, 1) } ?? "–" }
+        }
+        return ComparisonTable.aligned([["for one message", "messages/s"] + kinds.map(\.name)] + cells)
     }
 }

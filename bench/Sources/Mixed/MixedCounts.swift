@@ -28,6 +28,13 @@ struct MixedCounts: Codable, Sendable {
 
     var written: Int { toPeople + toSmallGroups + toLargeGroups }
 
+    /// Without the ordinary traffic.
+    var faults: MixedCounts {
+        MixedCounts(
+            duplicates: duplicates, misordered: misordered, damaged: damaged, stale: stale,
+            fromStrangers: fromStrangers, refusals: refusals)
+    }
+
     mutating func add(_ other: MixedCounts) {
         toPeople += other.toPeople
         toSmallGroups += other.toSmallGroups

@@ -12,6 +12,12 @@ struct MixedOptions: ParsableArguments {
     @Option(help: "Seconds to run.")
     var seconds = 30
 
+    @Option(help: "Seconds of load before the measurement. Before these, people write once to each of their contacts.")
+    var warmup: Int = 0
+
+    @Option(help: "Percentage of the people who are away until the end. They get messages, but write none.")
+    var away: Int = 0
+
     @Option(help: "Bytes of each message; at least 40.")
     var bytes = 200
 
@@ -30,6 +36,9 @@ struct MixedOptions: ParsableArguments {
         }
         guard (MixedMessage.headerBytes...Limits.bodyBytesMax).contains(bytes) else {
             throw ValidationError("--bytes must be \(MixedMessage.headerBytes) to \(Limits.bodyBytesMax)")
+        }
+        guard warmup >= 0, (0...99).contains(away) else {
+            throw ValidationError("--warmup must be at least 0, and --away 0 to 99")
         }
         guard (0...50).contains(leaving), loops >= 1, loops <= 64 else {
             throw ValidationError("--leaving must be 0 to 50, and --loops 1 to 64")

@@ -17,12 +17,14 @@ struct MixedPlan: Sendable {
     /// For each person, its groups of up to ten members, and the larger ones, by their indices in `groups`.
     let smallGroups: [[Int]]
     let largeGroups: [[Int]]
+    /// The people who are away until the end.
+    let absent: Set<Int>
     /// Identifies this run, so that messages of an earlier run are recognised.
     let run: UInt64
 
     private let addresses: Set<Address>
 
-    private static let contactsMax = 20
+    static let contactsMax = 20
     static let smallSize = 10
     static let largeSize = 100
 
@@ -33,7 +35,7 @@ struct MixedPlan: Sendable {
         return all.chunks(of: smallSize).filter { $0.count > 1 }.map { Array($0) } + large.map { Array($0) }
     }
 
-    init(people: [Credentials], groups: [PlannedGroup], seed: UInt64) {
+    init(people: [Credentials], groups: [PlannedGroup], awayPercent: Int = 0, seed: UInt64) {
         var random = SeededRandom(seed: seed)
         var system = SystemRandomNumberGenerator()
         run = system.next()
@@ -45,6 +47,8 @@ struct MixedPlan: Sendable {
                 (person + 1 + random.below(people.count - 1)) % people.count
             }
         }
+        // A regular pattern would leave some nodes without clients.
+        absent = Set(people.indices.shuffled(using: &random).prefix(people.count * awayPercent / 100))
         func places(of person: Int, _ isOfSize: (Int) -> Bool) -> [Int] {
             groups.indices.filter { groups[$0].members.contains(person) && isOfSize(groups[$0].members.count) }
         }

@@ -5,6 +5,8 @@ struct MixedReport: KeptReport {
     var ratePerSecond: Int
     var bodyBytes: Int
     var leavingPercent: Double
+    var awayPercent: Int
+    var warmupSeconds: Int
     var seed: UInt64
     /// The duration, including the time at the end in which everybody reads the remaining messages.
     var seconds = 0.0
@@ -21,6 +23,10 @@ struct MixedReport: KeptReport {
     var incidents: [IncidentRecord] = []
     var servers: [ServerUse] = []
     var generator: GeneratorUse?
+    /// The time from when a message was due until the generator got to it. It reads answers about as late.
+    var generatorLateness: LatencyResult?
+    /// The work of all servers together for one written message, as far as it is known.
+    var perMessage: [NodeWork.Kind: Double] = [:]
     var timeline = Timeline()
 
     init(facts: RunFacts, options: MixedOptions) {
@@ -29,6 +35,8 @@ struct MixedReport: KeptReport {
         ratePerSecond = options.rate
         bodyBytes = options.bytes
         leavingPercent = options.leaving
+        awayPercent = options.away
+        warmupSeconds = options.warmup
         seed = options.seed
     }
 
@@ -48,9 +56,11 @@ struct MixedReport: KeptReport {
         cpuSeconds.map { $0 * 1e6 / Double(max(1, counts.received)) }
     }
 
+    private var crowd: String { "\(people) people" + (awayPercent > 0 ? ", \(awayPercent) % away" : "") }
+
     var text: String {
         var lines = [
-            "\(facts.scenario): \(people) people, \(ratePerSecond) messages/s of \(bodyBytes) B, "
+            "\(facts.scenario): \(crowd), \(ratePerSecond) messages/s of \(bodyBytes) B, "
                 + "\(decimal(leavingPercent, 1)) % disconnect in a second, \(decimal(seconds, 1)) s",
             facts.text,
             "written    \(counts.written): \(counts.toPeople) to one person, \(counts.toSmallGroups) to groups of up to "
@@ -87,7 +97,12 @@ struct MixedReport: KeptReport {
                 "server CPU \(decimal(message, 1)) µs a message with all that belongs to it, \(decimal(delivery, 1)) µs a delivery"
             )
         }
+        let work: [String] = NodeWork.Kind.allCases.map { kind in
+            "\(kind.name) \(perMessage[kind].map { decimal($0, 1) } ?? "–")"
+        }
+        if !perMessage.isEmpty { lines.append("a message  " + work.joined(separator: ", ")) }
         if let generator { lines.append(generator.text) }
+        if let generatorLateness { lines.append("generator late by \(generatorLateness.text)") }
         return lines.joined(separator: "\n")
     }
 
@@ -100,7 +115,7 @@ struct MixedReport: KeptReport {
         if let shown { parts.append("shown p99 \(decimal(Double(shown.percentiles.p99Microseconds) / 1000, 0)) ms") }
         parts += incidents.map { "\($0.name) \(decimal($0.tookSeconds, 1)) s" }
         return TableRow(
-            what: "`\(facts.scenario)`, \(facts.nodes.count) node(s): \(people) people, \(ratePerSecond) messages/s of "
+            what: "`\(facts.scenario)`, \(facts.nodes.count) node(s): \(crowd), \(ratePerSecond) messages/s of "
                 + "\(bodyBytes) bytes",
             result: parts.joined(separator: "; "))
     }

@@ -38,7 +38,7 @@ struct MixedRun: Sendable {
             progress.show("groups: \(groups.count) made")
         }
         progress.end()
-        return MixedPlan(people: people, groups: groups, seed: options.seed)
+        return MixedPlan(people: people, groups: groups, awayPercent: options.away, seed: options.seed)
     }
 
     private func run(_ plan: MixedPlan, on loops: [any EventLoop]) async throws -> MixedReport {
@@ -59,17 +59,20 @@ struct MixedRun: Sendable {
         var report = try MixedReport(facts: RunFacts(scenario, nodes: nodes), options: options)
         // Subscriptions to presence are still being confirmed.
         if !service.isReliable { try await Task.sleep(for: .seconds(2)) }
+        if options.warmup > 0 { try await greet(workload, plan, progress) }
+        try await workload.each { $0.dismissAbsent() }
         if !hasAttackers { try await settle(progress) }
+        if options.warmup > 0 { try await warmUp(workload, progress) }
+        // A node that restarts begins to count anew, and one that joins is not asked.
+        let counted: [NodeAddress] = service.isReliable && incidents.isEmpty ? nodes : []
+        let workBefore: NodeWork = await NodeWork(of: counted)
         let gauges = ServerGauges(service.isReliable ? nodes : [])
         let recorder = TimelineRecorder { await gauges.read() + rates(of: workload) }
         await recorder.begin(every: .milliseconds(500))
         let before = try servers.map { try $0.sample() }
         let gauge = GeneratorGauge(servers: servers)
         let start = ContinuousClock.now
-        for index in 0..<workload.count {
-            let seed = options.seed &+ UInt64(index)
-            try await workload.at(index) { $0.begin(perSecond: Double(options.rate) / Double(loops.count), seed: seed) }
-        }
+        if options.warmup == 0 { try await begin(workload) }
         async let events = runIncidents(recorder)
         try await watch(workload, progress, since: start)
         // The run lasts until all events are over.
@@ -79,25 +82,61 @@ struct MixedRun: Sendable {
         await recorder.mark("evening")
         // People who were typing still send their message.
         try await Task.sleep(for: .seconds(1))
+        // A node accepts only a limited number of handshakes at once.
+        while try await workload.sum({ $0.recallAbsent(atMost: 64) }) > 0 {
+            try await Task.sleep(for: .milliseconds(100))
+        }
         try await gather(workload, plan, progress)
         report.seconds = start.duration(to: .now).seconds
         report.generator = gauge.use
         let after = servers.map { $0.sampleIfRunning() }
         report.servers = zip(servers, zip(before, after)).map { ServerUse($0, from: $1.0, to: $1.1) }
+        let work: NodeWork = await NodeWork(of: counted)
         report.timeline = await recorder.end()
         report.facts.finish()
         progress.end()
         // Duplicates may arrive late.
         try await Task.sleep(for: .seconds(1))
         report.counts = try await counts(of: workload)
+        report.perMessage = work.since(workBefore, messages: report.counts.written)
+        report.perMessage[.cpuMicroseconds] = report.serverCPUMicrosecondsPerMessage
+        report.generatorLateness = LatencyResult(try await workload.collect(\.lateness))
         report.missing = try await missing(workload, plan)
-        report.due = try await due(workload, plan)
+        report.due = try await due(workload, plan) - workload.sum(\.receivedInWarmup)
         report.sent = LatencyResult(try await workload.collect(\.sentLatency))
         report.delivered = LatencyResult(try await workload.collect(\.deliveredLatency))
         report.shown = LatencyResult(try await workload.collect(\.shownLatency))
         report.shownInGroups = LatencyResult(try await workload.collect(\.shownInGroupsLatency))
         try await workload.each { $0.close() }
         return report
+    }
+
+    private func begin(_ workload: LoopSet<MixedWorkload>) async throws {
+        for index in 0..<workload.count {
+            let seed = options.seed &+ UInt64(index)
+            try await workload.at(index) {
+                $0.begin(perSecond: Double(options.rate) / Double(workload.count), seed: seed)
+            }
+        }
+    }
+
+    /// Opens the conversations between people: a first message costs more than later ones.
+    private func greet(_ workload: LoopSet<MixedWorkload>, _ plan: MixedPlan, _ progress: Progress) async throws {
+        for place in 0..<min(MixedPlan.contactsMax, people.count - 1) {
+            try await workload.each { $0.greet(contact: place) }
+            try await gather(workload, plan, progress)
+            if service.isReliable, try await missing(workload, plan) > 0 {
+                throw BenchFailure(
+                    "first messages did not arrive; refusals: \(try await counts(of: workload).refusals)")
+            }
+        }
+    }
+
+    private func warmUp(_ workload: LoopSet<MixedWorkload>, _ progress: Progress) async throws {
+        try await begin(workload)
+        progress.show("warm-up of \(options.warmup) s")
+        try await Task.sleep(for: .seconds(options.warmup))
+        try await workload.each { $0.endWarmup() }
     }
 
     /// Waits for up to a minute, until the servers have finished the work that the logins have caused.

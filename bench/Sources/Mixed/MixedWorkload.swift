@@ -22,7 +22,13 @@ final class MixedWorkload {
     /// The time until a person who is online gets the message, in microseconds, from one person and in a group.
     var shownLatency = MixedWorkload.histogram
     var shownInGroupsLatency = MixedWorkload.histogram
+    /// The time from when a message was due until this loop got to it, in microseconds.
+    private(set) var lateness: Histogram<UInt64> = MixedWorkload.histogram
+    private(set) var receivedInWarmup: Int = 0
     private(set) var people: [SimulatedUser] = []
+    /// Those of the people who write, and those who are away until the end.
+    private var writers: [SimulatedUser] = []
+    private var absent: [SimulatedUser] = []
     private let leavingPercent: Double
     private var arrivals: Arrivals?
     private var clock: RepeatedTask?
@@ -62,6 +68,7 @@ final class MixedWorkload {
     func add(_ index: Int) -> SimulatedUser {
         let user = SimulatedUser(index: index, workload: self)
         people.append(user)
+        if plan.absent.contains(index) { absent.append(user) } else { writers.append(user) }
         return user
     }
 
@@ -79,10 +86,38 @@ final class MixedWorkload {
         for index in stride(from: wakeTurn, to: people.count, by: MixedWorkload.wakeTurns) { people[index].wake() }
     }
 
+    /// Each writer sends a message to the contact at this place of its list.
+    func greet(contact place: Int) {
+        for user in writers where place < plan.contacts[user.index].count {
+            user.write(to: .person(plan.contacts[user.index][place]))
+        }
+    }
+
+    func dismissAbsent() {
+        for user in absent { user.leave() }
+    }
+
+    /// Some of the absent people come back. Returns how many.
+    func recallAbsent(atMost count: Int) -> Int {
+        let returning: [SimulatedUser] = absent.suffix(count)
+        absent.removeLast(returning.count)
+        for user in returning { user.finish() }
+        return returning.count
+    }
+
+    /// Forgets what was measured so far, except for faults.
+    func endWarmup() {
+        receivedInWarmup = counts.received
+        counts = counts.faults
+        let empty: Histogram<UInt64> = MixedWorkload.histogram
+        (sentLatency, deliveredLatency, lateness) = (empty, empty, empty)
+        (shownLatency, shownInGroupsLatency) = (empty, empty)
+    }
+
     /// The run begins.
     func begin(perSecond rate: Double, seed: UInt64) {
-        guard !people.isEmpty else { return }
-        for user in people { user.begin() }
+        guard !writers.isEmpty else { return }
+        for user in writers { user.begin() }
         arrivals = Arrivals(.poisson, perSecond: rate, from: NIODeadline.now().uptimeNanoseconds, seed: seed)
         let bound = NIOLoopBound(self, eventLoop: loop)
         clock = loop.scheduleRepeatedTask(initialDelay: MixedWorkload.tick, delay: MixedWorkload.tick) { _ in
@@ -90,11 +125,11 @@ final class MixedWorkload {
         }
     }
 
-    /// Nobody writes any more, and everybody connects again.
+    /// Nobody writes any more, and all writers connect again.
     func finish() {
         clock?.cancel()
         arrivals = nil
-        for user in people { user.finish() }
+        for user in writers { user.finish() }
     }
 
     func close() {
@@ -114,9 +149,10 @@ final class MixedWorkload {
 
     private func writeWhatHasCome() {
         let now = NIODeadline.now().uptimeNanoseconds
-        while let next = arrivals?.next, next <= now, let arrival = arrivals?.take(of: people.count) {
+        while let next = arrivals?.next, next <= now, let arrival = arrivals?.take(of: writers.count) {
+            lateness.record((NIODeadline.now().uptimeNanoseconds - arrival.at) / 1000)
             // If the chosen sender is offline, the next online person writes.
-            let order = (0..<people.count).lazy.map { self.people[(arrival.sender + $0) % self.people.count] }
+            let order = (0..<writers.count).lazy.map { self.writers[(arrival.sender + $0) % self.writers.count] }
             if let user = order.first(where: { $0.client.isOnline }) { letWrite(user) }
         }
     }

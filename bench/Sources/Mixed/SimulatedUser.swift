@@ -56,10 +56,14 @@ final class SimulatedUser {
             client.comeBack()
         } else {
             movesAt = now + workload.absence()
-            onlineSince = .distantFuture
             workload.counts.departures += 1
-            client.goAway()
+            leave()
         }
+    }
+
+    func leave() {
+        onlineSince = .distantFuture
+        client.goAway()
     }
 
     func type(to conversation: Conversation) {

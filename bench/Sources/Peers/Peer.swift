@@ -5,12 +5,13 @@ import RoostFrameCodec
 
 /// A server that Roost is compared with.
 enum Peer: String, CaseIterable, ExpressibleByArgument {
-    case relay, mosquitto, ejabberd
+    case relay, mosquitto, ejabberd, nats
 
     var target: any LoadTarget {
         switch self {
         case .relay: RoostTarget(encoding: .proto)
-        case .mosquitto: MQTTTarget()
+        case .mosquitto: BrokerTarget.mqtt
+        case .nats: BrokerTarget.nats
         case .ejabberd: XMPPTarget()
         }
     }
@@ -20,6 +21,7 @@ enum Peer: String, CaseIterable, ExpressibleByArgument {
         case .relay: "proto"
         case .mosquitto: "mqtt"
         case .ejabberd: "xmpp"
+        case .nats: "nats"
         }
     }
 
@@ -27,14 +29,14 @@ enum Peer: String, CaseIterable, ExpressibleByArgument {
     func credentials(_ number: Int) -> Credentials {
         switch self {
         case .relay: RelayServer.credentials(UInt64(number))
-        case .mosquitto, .ejabberd: Credentials(user: "bench-\(number)", device: 0, token: "bench-password")
+        case .mosquitto, .ejabberd, .nats: Credentials(user: "bench-\(number)", device: 0, token: "bench-password")
         }
     }
 }
 
 /// The address of the server.
 struct PeerOptions: ParsableArguments {
-    @Argument(help: "Kind of the server: relay, mosquitto or ejabberd.")
+    @Argument(help: "Kind of the server: relay, mosquitto, ejabberd or nats.")
     var peer: Peer
 
     @Option(help: "Its address, as 127.0.0.1:1883.")
@@ -44,7 +46,10 @@ struct PeerOptions: ParsableArguments {
     var pid: Int?
 
     func server() throws -> (address: NodeAddress, process: ServerProcess) {
-        let address = try NodeAddress(self.address)
+        try server(at: NodeAddress(address), pid: pid)
+    }
+
+    func server(at address: NodeAddress, pid: Int?) throws -> (address: NodeAddress, process: ServerProcess) {
         if let pid { return (address, ServerProcess(pid: pid, name: peer.rawValue)) }
         guard let found = try ServerProcess.listening(on: [address]).first else {
             throw BenchFailure("no process of this machine listens on \(address.authority)")

@@ -8,6 +8,7 @@ struct PeerCommand: AsyncParsableCommand {
         discussion: """
             mosquitto  MQTT 3.1.1, QoS 1 both ways; the receipt is a publication of the receiver.
             ejabberd   XMPP chat messages to the full address; the receipt is one of XEP-0184.
+            nats       JetStream with a durable consumer for each receiver; the receipt is not stored.
             relay      the relay of `floor`, which must be running.
 
             Every message has its own receipt, and order and completeness are checked as in `pairs`. ./bench/compare \
@@ -18,21 +19,25 @@ struct PeerCommand: AsyncParsableCommand {
     @OptionGroup var load: LoadOptions
     @OptionGroup var output: OutputOptions
 
+    @Option(help: "Address of another server of the same cluster; can be repeated. Clients are spread over all.")
+    var also: [String] = []
+
     func run() async throws {
-        let server = try options.server()
+        let servers: [(address: NodeAddress, process: ServerProcess)] =
+            try [options.server()] + also.map { try options.server(at: NodeAddress($0), pid: nil) }
         try OpenFiles.require(load.pairs * 2)
-        try OpenFiles.warn(about: [server.process], sockets: load.pairs * 2, nodes: 1)
+        try OpenFiles.warn(about: servers.map(\.process), sockets: load.pairs * 2, nodes: servers.count)
         let plans = (0..<load.pairs).map { index in
             PairPlan(
                 index: index, stream: StreamID(UInt64(index) + 1), sender: options.peer.credentials(index * 2),
-                receiver: options.peer.credentials(index * 2 + 1), senderNode: server.address,
-                receiverNode: server.address)
+                receiver: options.peer.credentials(index * 2 + 1), senderNode: servers[index % servers.count].address,
+                receiverNode: servers[(index + 1) % servers.count].address)
         }
         let outcome = try await LoadRun(
-            options: load, target: options.peer.target, plans: plans, servers: [server.process]
+            options: load, target: options.peer.target, plans: plans, servers: servers.map(\.process)
         ).run()
         var report = try LoadReport(
-            kind: options.peer.rawValue, nodes: [server.address.authority], options: load, outcome: outcome)
+            kind: options.peer.rawValue, nodes: servers.map(\.address.authority), options: load, outcome: outcome)
         report.encoding = options.peer.protocolName
         try finish(report, output)
     }

@@ -52,7 +52,7 @@ final class PeerSocket: ChannelInboundHandler {
                     ? ClientTLS.http1.secure(channel, host: address.host, timeout: .seconds(60))
                     : channel.eventLoop.makeSucceededFuture(channel)
             }
-            // In all of these protocols the client speaks first, so no byte can have arrived.
+            // No byte is lost: without TLS this runs before the first read, and with TLS the client speaks first.
             .flatMapThrowing { try $0.pipeline.syncOperations.addHandler(PeerSocket(delegate: bound.value)) }
             .flatMapErrorThrowing { throw BenchFailure("\(address.authority) cannot be reached: \($0)") }
     }

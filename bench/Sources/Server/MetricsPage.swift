@@ -14,6 +14,14 @@ struct MetricsPage: Sendable {
         }
     }
 
+    init(ofLocal node: NodeAddress) async throws {
+        guard let local = NodeProcesses().node(at: node) else {
+            throw BenchFailure(
+                "no metrics for \(node): it must run on this machine, as the same user")
+        }
+        try await self.init(of: local.access)
+    }
+
     /// A metric that must exist, because 0 would look like a good result.
     func value(_ name: String) throws -> Double {
         guard let sum = sums[name] else { throw BenchFailure("the node has no metric \(name): use a newer roost") }

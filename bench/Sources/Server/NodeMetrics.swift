@@ -1,5 +1,4 @@
 import RoostConnection
-import RoostOperator
 
 /// The metrics of a local node that the scenarios need.
 struct NodeMetrics: Sendable {
@@ -14,11 +13,7 @@ struct NodeMetrics: Sendable {
     static let ageSecondsMax = 2
 
     static func read(_ node: NodeAddress) async throws -> NodeMetrics {
-        guard let local = NodeProcesses().node(at: node) else {
-            throw BenchFailure(
-                "no metrics for \(node): it must run on this machine, as the same user")
-        }
-        let page = try await MetricsPage(of: local.access)
+        let page = try await MetricsPage(ofLocal: node)
         return NodeMetrics(
             pendingMessages: Int(page.sums["roost_mailbox_pending_messages"] ?? 0),
             logBytes: Int(page.sums["roost_log_bytes"] ?? 0),

@@ -1,33 +1,21 @@
 import NIOCore
 import RoostConnection
 
-/// The events of an ``MQTTSession``.
-protocol MQTTSessionDelegate: AnyObject {
-    /// The user is logged in, and the subscription is active.
-    func ready()
-    /// A message was published to the topic. The session acks it.
-    func received(_ payload: ByteBuffer) throws
-    /// The broker has accepted the oldest unconfirmed publication.
-    func taken()
-    func ended(_ why: String)
-}
-
 /// A client of an MQTT broker that subscribes to one topic and publishes to another, both with QoS 1. It keeps its
 /// delegate alive until the connection ends.
-final class MQTTSession: PeerSocketDelegate {
+final class MQTTSession: BrokerSession {
     private let user: Credentials
     private let topic: String
     private let answers: String
-    private var delegate: (any MQTTSessionDelegate)?
+    private var delegate: (any BrokerSessionDelegate)?
     private var socket: PeerSocket?
     private var published: UInt64 = 0
     private var takenUpTo: UInt64 = 0
 
-    /// `topic` is the topic to subscribe to, `answers` the one to publish to.
-    init(_ user: Credentials, topic: String, answers: String, _ delegate: any MQTTSessionDelegate) {
+    init(_ user: Credentials, with other: Credentials, _ delegate: any BrokerSessionDelegate) {
         self.user = user
-        self.topic = topic
-        self.answers = answers
+        topic = "people/\(user.user)"
+        answers = "people/\(other.user)"
         self.delegate = delegate
     }
 
@@ -47,7 +35,7 @@ final class MQTTSession: PeerSocketDelegate {
     func opened(_ socket: PeerSocket) {
         self.socket = socket
         // All clients share one name and password: only the check itself matters for the comparison.
-        socket.output.writeMQTTConnect(client: user.user, user: MQTTTarget.user, password: user.token)
+        socket.output.writeMQTTConnect(client: user.user, user: BrokerTarget.user, password: user.token)
     }
 
     func received(_ input: inout ByteBuffer, on socket: PeerSocket) throws {

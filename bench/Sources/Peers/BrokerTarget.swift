@@ -2,9 +2,10 @@ import NIOCore
 import RoostConnection
 import RoostCore
 
-/// An MQTT broker. A message is a publication with QoS 1 to the receiver's topic, and its receipt is one to the
-/// sender's.
-struct MQTTTarget: LoadTarget {
+/// A broker. A message is a publication to the receiver's topic, and its receipt is one to the sender's.
+enum BrokerTarget: LoadTarget {
+    case mqtt, nats
+
     /// The user name of every client. The password is the token of its credentials.
     static let user = "bench"
 
@@ -12,28 +13,35 @@ struct MQTTTarget: LoadTarget {
     var bodyForm: LoadBody.Form { .bytes }
 
     func connect(_ sender: LoadSender, _ plan: PairPlan, on loop: any EventLoop) -> EventLoopFuture<Void> {
-        PeerSocket.connect(to: plan.senderNode, MQTTSenderLink(plan, sender).session, on: loop)
+        PeerSocket.connect(to: plan.senderNode, BrokerSenderLink(self, plan, sender).session, on: loop)
     }
 
     func connect(_ receiver: LoadReceiver, _ plan: PairPlan, on loop: any EventLoop) -> EventLoopFuture<Void> {
-        PeerSocket.connect(to: plan.receiverNode, MQTTReceiverLink(plan, receiver).session, on: loop)
+        PeerSocket.connect(to: plan.receiverNode, BrokerReceiverLink(self, plan, receiver).session, on: loop)
     }
 
-    fileprivate static func session(
-        of user: Credentials, with other: Credentials, _ delegate: any MQTTSessionDelegate
-    ) -> MQTTSession {
-        MQTTSession(user, topic: "people/\(user.user)", answers: "people/\(other.user)", delegate)
+    fileprivate func session(_ plan: PairPlan, isSender: Bool, _ delegate: any BrokerSessionDelegate)
+        -> any BrokerSession
+    {
+        let (user, other): (Credentials, Credentials) =
+            isSender ? (plan.sender, plan.receiver) : (plan.receiver, plan.sender)
+        return switch self {
+        case .mqtt: MQTTSession(user, with: other, delegate)
+        case .nats: NATSSession(user, with: other, isSender: isSender, delegate)
+        }
     }
 }
 
-/// The sending end of a pair on an MQTT broker.
-private final class MQTTSenderLink: SenderLink, MQTTSessionDelegate {
+/// The sending end of a pair on a broker.
+private final class BrokerSenderLink: SenderLink, BrokerSessionDelegate {
     private let sender: LoadSender
+    private let broker: BrokerTarget
     private let plan: PairPlan
-    private(set) lazy var session = MQTTTarget.session(of: plan.sender, with: plan.receiver, self)
+    private(set) lazy var session: any BrokerSession = broker.session(plan, isSender: true, self)
     private var sentUpTo: StreamNumber = 0
 
-    init(_ plan: PairPlan, _ sender: LoadSender) {
+    init(_ broker: BrokerTarget, _ plan: PairPlan, _ sender: LoadSender) {
+        self.broker = broker
         self.plan = plan
         self.sender = sender
     }
@@ -73,12 +81,14 @@ private final class MQTTSenderLink: SenderLink, MQTTSessionDelegate {
 }
 
 /// The receiving end: it answers each message with a publication of its number.
-private final class MQTTReceiverLink: ReceiverLink, MQTTSessionDelegate {
+private final class BrokerReceiverLink: ReceiverLink, BrokerSessionDelegate {
     private let receiver: LoadReceiver
+    private let broker: BrokerTarget
     private let plan: PairPlan
-    private(set) lazy var session = MQTTTarget.session(of: plan.receiver, with: plan.sender, self)
+    private(set) lazy var session: any BrokerSession = broker.session(plan, isSender: false, self)
 
-    init(_ plan: PairPlan, _ receiver: LoadReceiver) {
+    init(_ broker: BrokerTarget, _ plan: PairPlan, _ receiver: LoadReceiver) {
+        self.broker = broker
         self.plan = plan
         self.receiver = receiver
     }
