@@ -56,6 +56,12 @@ import Testing
         return RegisterState(promised: ballot(promised ?? round), accepted: ballot(round), value: account.encode())
     }
 
+    /// The owner after this node.
+    private var partner: Int {
+        let owners = table.owners(of: slot).map { Int($0.low) - 1 }
+        return (owners + owners).drop { $0 != 0 }.dropFirst().first ?? 0
+    }
+
     private func ballot(_ round: UInt64) -> Ballot { Ballot(round: round, proposer: UniqueID(high: 1, low: 1)) }
 
     /// Lets time pass until the next check. Returns the requests that were sent.
@@ -89,10 +95,10 @@ import Testing
     @Test mutating func `one other owner with the same account is sufficient, and is asked once`() throws {
         let sent = look()
         let asked = questions(sent)
-        #expect(asked.count == 2 && Set(sent.map(\.peer)) == Set(nodes[1...]))
+        #expect(asked.count == 1 && sent.map(\.peer) == [nodes[partner]])
         #expect(asked.first?.accounts == [.init(user: Address(bob), ballot: ballot(5))])
         let token = try #require(asked.first?.token)
-        let actions = hears([], token: token, from: 2)
+        let actions = hears([], token: token, from: partner)
         let floor = ReplicaRecord.watermark(
             .init(user: Address(bob), by: .deleted, key: key, sender: alice, upTo: 2))
         guard case .append(let records, false, _) = actions.first else { return #expect(actions.count == 2) }
@@ -131,8 +137,14 @@ import Testing
         #expect(prepared && shard.counts.fullyAckedMessages == 2)
     }
 
-    @Test mutating func `owners that do not answer are asked again`() {
-        #expect(questions(look()).count == 2)
+    @Test mutating func `an owner that is out of reach is passed over`() {
+        var actions: [ShardAction] = []
+        shard.nodeUnreachable(nodes[partner], now: now, into: &actions)
+        #expect(look().filter { !questions([$0]).isEmpty }.map(\.peer) == [nodes[3 - partner]])
+    }
+
+    @Test mutating func `all owners are asked if the first does not answer`() {
+        #expect(questions(look()).count == 1)
         #expect(questions(look()).isEmpty)
         #expect(questions(look()).count + questions(look()).count == 2)
         #expect(shard.counts.fullyAckedMessages == 2)

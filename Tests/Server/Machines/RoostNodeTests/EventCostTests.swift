@@ -89,7 +89,7 @@ struct EventCostTests {
         let known = cost { $0.say(.receiptsKnown([receipt]), people[0]) }
         #expect(known == Cost(messages: ["receiptsKnown": 2]))
         let deleted = cost { $0.pass(.seconds(5)) }
-        #expect(deleted == Cost(messages: ["accountCheck": 6, "accountsChecked": 6], records: 3))
+        #expect(deleted == Cost(messages: ["accountCheck": 3, "accountsChecked": 3], records: 3))
     }
 
     @Test mutating func `a batch takes as many messages and syncs as one message`() throws {
@@ -144,7 +144,7 @@ struct EventCostTests {
         // Closing, acks and deleting cost the same for one message as for five.
         let later = [
             "finish": 2, "finished": 2, "acceptRegister": 2, "registerAccepted": 2, "acknowledge": 2 * members,
-            "receipt": 2 * members, "accountCheck": 6 * members, "accountsChecked": 6 * members,
+            "receipt": 2 * members, "accountCheck": 3 * members, "accountsChecked": 3 * members,
         ]
         #expect(costs[1] == Cost(messages: later, records: 6 + 9 * members, syncs: 6))
         #expect(costs[2] == Cost(messages: ["acknowledge": 2, "receipt": 2], records: 6))

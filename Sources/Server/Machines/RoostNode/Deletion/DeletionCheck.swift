@@ -1,13 +1,16 @@
-import OrderedCollections
 import RoostCore
 import RoostMessages
 import RoostRegisters
 import RoostRing
+import RoostServerCore
 
 /// Asks the other owners whether they have the same accounts, before messages that all devices have stored are deleted.
 struct DeletionCheck: Sendable {
-    /// How often new checks are started. Runs only while there are any.
+    /// The pause between two passes over the slots. They run only while there is something to check.
     private static let interval = TimeSpan.seconds(1)
+    /// A pass takes this many slots at a time. So more load makes the questions longer, not more.
+    private static let portion: Int = 16
+    private static let portionPause: TimeSpan = .milliseconds(30)
     /// How long to wait for answers. Then the question is repeated, together with new accounts.
     private static let retryInterval = TimeSpan.seconds(2)
     /// Maximum number of accounts in one question.
@@ -22,6 +25,8 @@ struct DeletionCheck: Sendable {
         var agreeing: [UInt8]
         /// Owners that have answered, one bit each.
         var answered: UInt8
+        /// Owners that were asked, and this one.
+        let asked: UInt8
         let until: Instant
 
         /// The indices of the accounts that no majority has confirmed yet.
@@ -42,7 +47,11 @@ struct DeletionCheck: Sendable {
     private let node: NodeID
     private var ring: RingTable?
     private var lastToken: GatewayToken
-    private var questions: OrderedDictionary<GatewayToken, Question> = [:]
+    private var questions: DenseTable<GatewayToken, Question> = DenseTable()
+    /// The rest of the current pass.
+    private var pass: ArraySlice<Slot> = []
+    /// The slots whose last question has failed. The next one goes to all owners.
+    private var doubted: Set<Slot> = []
     private var mismatches: [Address: Mismatch] = [:]
     /// When to call `timerFired` next.
     private(set) var nextDeadline = Instant.distantFuture
@@ -61,7 +70,7 @@ struct DeletionCheck: Sendable {
         nextDeadline = now + DeletionCheck.interval
     }
 
-    /// Starts checks for everything that the replica has queued, if that is due.
+    /// Starts the next portion of checks, if that is due.
     mutating func timerFired(
         _ registers: inout RegisterOperations, _ view: inout GatewayView, replica: inout ReplicaMachine, now: Instant,
         into actions: inout [ShardAction]
@@ -71,13 +80,16 @@ struct DeletionCheck: Sendable {
         // Before the first ring there is nobody to ask.
         guard let ring else { return }
         for user in registers.takeDecidedAccounts() { mismatches[user]?.isDeciding = false }
-        for (token, question) in questions where now >= question.until {
+        for (token, question) in questions.elements where now >= question.until {
             giveUp(token, &registers, &view, &replica, now: now, into: &actions)
         }
         let asked = Set(questions.values.map(\.slot))
-        for slot in replica.slotsToCheck where !asked.contains(slot) && ring.contains(slot) {
+        if pass.isEmpty { pass = replica.slotsToCheck[...] }
+        for slot in pass.prefix(DeletionCheck.portion) where !asked.contains(slot) && ring.contains(slot) {
             ask(about: slot, ring, &registers, &view, &replica, now: now, into: &actions)
         }
+        pass = pass.dropFirst(DeletionCheck.portion)
+        if !pass.isEmpty { nextDeadline = now + DeletionCheck.portionPause }
         if !replica.hasUncheckedUsers, questions.isEmpty { mismatches = [:] }
     }
 
@@ -100,7 +112,7 @@ struct DeletionCheck: Sendable {
             mismatches.removeValue(forKey: question.accounts[index].user)
         }
         questions[token] = question.unconfirmed.isEmpty ? nil : question
-        if question.answered.nonzeroBitCount == question.owners.count {
+        if question.answered & question.asked == question.asked {
             giveUp(token, &registers, &view, &replica, now: now, into: &actions)
         }
         let newer = differing.compactMap { account in account.newer.map { CopyItem.register(account.user, $0) } }
@@ -111,7 +123,8 @@ struct DeletionCheck: Sendable {
     /// Restarts questions about slots whose owners have changed.
     mutating func adopt(_ ring: RingTable, replica: inout ReplicaMachine) {
         let old = exchange(&self.ring, with: ring)
-        for (token, question) in questions where old?.version(of: question.slot) != ring.version(of: question.slot) {
+        for (token, question) in questions.elements
+        where old?.version(of: question.slot) != ring.version(of: question.slot) {
             questions.removeValue(forKey: token)
             for account in question.accounts { replica.notConfirmed(account.user) }
         }
@@ -124,7 +137,8 @@ struct DeletionCheck: Sendable {
         _ replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
         let owners = ring.owners(of: slot)
-        guard let place = owners.firstIndex(of: node) else { return }
+        // The lost part of a damaged slot may contain a newer device list.
+        guard let place = owners.firstIndex(of: node), !replica.isQuarantined(slot) else { return }
         let (accounts, unsure) = replica.takeUncheckedUsers(of: slot, atMost: DeletionCheck.accountsMax) { user in
             mismatches[user]?.isDeciding != true
         }
@@ -137,12 +151,19 @@ struct DeletionCheck: Sendable {
         }
         lastToken = lastToken.next
         let token = lastToken
-        questions[token] = Question(
-            slot: slot, owners: owners, accounts: accounts, agreeing: accounts.map { _ in own }, answered: own,
-            until: now + DeletionCheck.retryInterval)
         let kind = ReplicaRequest.Kind.accountCheck(.init(token: token, accounts: accounts))
         let request = ReplicaRequest(slot: slot, version: ring.version(of: slot), kind: kind)
-        for owner in owners where owner != node { actions.append(.send(owner, .request(request))) }
+        let asksAll: Bool = doubted.remove(slot) != nil
+        var asked: UInt8 = own
+        for step in 1..<owners.count {
+            let other: Int = (place + step) % owners.count
+            guard asksAll || !owners.isQuorum(asked) && view.mayReach(owners[other]) else { continue }
+            asked |= 1 << UInt8(other)
+            actions.append(.send(owners[other], .request(request)))
+        }
+        questions[token] = Question(
+            slot: slot, owners: owners, accounts: accounts, agreeing: accounts.map { _ in own }, answered: own,
+            asked: asked, until: now + DeletionCheck.retryInterval)
     }
 
     /// Ends a question and queues its unconfirmed accounts again. If a majority has answered but disagrees, the account
@@ -152,6 +173,7 @@ struct DeletionCheck: Sendable {
         _ replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
     ) {
         guard let question = questions.removeValue(forKey: token) else { return }
+        doubted.insert(question.slot)
         let place = question.owners.firstIndex(of: node) ?? 0
         for user in question.unconfirmed.map({ question.accounts[$0].user }) {
             replica.notConfirmed(user)

@@ -1,4 +1,3 @@
-import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMailbox
@@ -11,13 +10,13 @@ import RoostServerCore
 /// account's device list. A decided list is known to a majority, so at least one of them would know of a device that
 /// this replica has missed.
 package struct DeletionQueue: Sendable {
-    private var uncheckedUsers: OrderedDictionary<Slot, [Address]> = [:]
+    private var uncheckedUsers: [Slot: [Address]] = [:]
 
     package init() {}
 
     package var isEmpty: Bool { uncheckedUsers.isEmpty }
 
-    var slots: [Slot] { uncheckedUsers.keys.elements }
+    var slots: [Slot] { uncheckedUsers.keys.sorted() }
 
     mutating func forget(_ slot: Slot) { uncheckedUsers[slot] = nil }
 

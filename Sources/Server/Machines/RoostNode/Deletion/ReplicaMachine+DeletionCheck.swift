@@ -9,8 +9,7 @@ extension ReplicaMachine {
     /// Whether a user waits for a deletion check.
     var hasUncheckedUsers: Bool { !deletions.isEmpty }
 
-    /// The slots of these users. A damaged slot is left out: the lost part may contain a newer device list.
-    var slotsToCheck: [Slot] { deletions.slots.filter { !isQuarantined($0) } }
+    var slotsToCheck: [Slot] { deletions.slots }
 
     /// Deletes the messages of a confirmed account that were fully acked when the question was asked, provided that the
     /// account is unchanged here.
