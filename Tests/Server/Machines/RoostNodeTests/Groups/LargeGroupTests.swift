@@ -35,7 +35,8 @@ struct LargeGroupTests {
         #expect(bodies == expected)
     }
 
-    @Test func `a burst goes to the mailboxes in portions, each after the sync of the one before`() throws {
+    @Test(arguments: [(1, 50), (2000, 21)])
+    func `a burst goes in portions, and a small one to each member at once`(bytes: Int, atOnce: Int) throws {
         var cluster = try ShardCluster(nodes: 3, shards: 1)
         try cluster.register("alice")
         try cluster.register(group: group, of: ["alice"])
@@ -49,15 +50,24 @@ struct LargeGroupTests {
         }
         _ = cluster.numbers(alice)
         cluster.setLogs(.hanging)
+        let body = [UInt8](repeating: 1, count: bytes)
         for number in StreamNumber(1)...50 {
-            cluster.say(.send(.init(to: group.text, stream: 7, number: number, body: [1])), alice)
+            cluster.say(.send(.init(to: group.text, stream: 7, number: number, body: body)), alice)
         }
         var portions: [Int] = []
+        var pairs: [Int] = []
         for _ in 0..<20 {
+            cluster.messages = []
             cluster.syncOnce()
+            // Each request goes to two other nodes.
+            pairs.append(0)
+            for case .fanOut(let sent) in cluster.messages {
+                pairs[pairs.count - 1] += sent.messages.count * sent.recipients.count
+            }
             portions.append(cluster.numbers(alice).count)
         }
         #expect(portions.reduce(0, +) == 50)
-        #expect(portions.max() == FanOut.pairsMax / 193)
+        #expect(portions.max() == atOnce)
+        #expect(pairs.reduce(0, +) == 2 * 50 * 193 && pairs.allSatisfy { $0 <= 2 * FanOut.pairsMax })
     }
 }

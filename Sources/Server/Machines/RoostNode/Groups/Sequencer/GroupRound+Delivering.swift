@@ -13,6 +13,8 @@ extension GroupRound {
     private static let closeDelay = TimeSpan.milliseconds(700)
     /// A window with this many numbers is closed at once, because each assignment logs all of it.
     private static let openNumbersMax = 32
+    /// Each portion of the members gets the bodies again, so larger ones go to all members together.
+    private static let repeatedBytesMax: Int = 32 * 1024
 
     /// The state of the second half.
     struct Delivery: Sendable {
@@ -38,10 +40,14 @@ extension GroupRound {
         var backlog: BacklogDraft?
         /// The numbers of the chunk that wait for a later portion.
         var unsent: ArraySlice<GroupOrder.Assignment> = []
+        /// The messages that have gone to some members, and the members who wait for a later portion.
+        var run: (messages: [FanOut.Message], members: ArraySlice<Group.Member>) = ([], [])
         /// Finished streams that some owner does not know to be finished.
         var lagging: [ReplicaRequest.Finish.Stream] = []
         /// The positions that the owners are told in the step `finishing`.
         var finished: [ReplicaRequest.Finish.Stream] = []
+
+        var hasUnsent: Bool { !unsent.isEmpty || !run.members.isEmpty }
     }
 
     /// The highest number that is in all mailboxes once the chunk is.
@@ -156,33 +162,47 @@ extension GroupRound {
         sendPortion(now: now, into: &actions)
     }
 
-    /// Sends the next numbers. The others wait for the answers: a node would handle all requests in one turn.
+    /// Sends the next portion. The others wait for the answers: a node would handle all requests in one turn. Many
+    /// messages go to few members, because each member then gets them in one write, and answers once.
     private mutating func sendPortion(now: Instant, into actions: inout [Action]) {
         guard let snapshot else { return }
-        var pairs = 0
-        while let first = delivery.unsent.first {
-            let audience = recipients(of: first, in: snapshot.list)
-            let room = max(FanOut.pairsMax - audience.count, 0)
-            guard pairs <= room else { break }
-            var messages: [FanOut.Message] = []
-            var bytes = 0
-            while let assignment = delivery.unsent.first, pairs <= room,
-                messages.isEmpty || recipients(of: assignment, in: snapshot.list) == audience
-            {
-                guard let message = message(for: assignment, snapshot.list) else { return end(.failed, into: &actions) }
-                bytes += message.body.count
-                guard messages.isEmpty || bytes <= Limits.batchBytesMax else { break }
-                messages.append(message)
-                delivery.unsent.removeFirst()
-                pairs += audience.count
-            }
+        var room: Int = FanOut.pairsMax
+        while delivery.hasUnsent {
+            guard !delivery.run.members.isEmpty || beginRun(snapshot.list) else { return end(.failed, into: &actions) }
+            let messages: [FanOut.Message] = delivery.run.messages
+            guard delivery.fanOuts.isEmpty || messages.count * delivery.run.members.count <= room else { break }
+            let members: [Group.Member] = Array(delivery.run.members.prefix(room / messages.count))
+            delivery.run.members.removeFirst(members.count)
+            room -= messages.count * members.count
             let token = newToken()
             delivery.fanOuts.append(
-                GroupFanOut(token: token, messages: messages, audience: audience, order: snapshot.order, ring: ring))
+                GroupFanOut(token: token, messages: messages, audience: members, order: snapshot.order, ring: ring))
         }
         retryAt = now + GatewayMachine.retryInterval
         sendFanOuts(into: &actions)
         continueWhenStored(now: now, into: &actions)
+    }
+
+    /// Takes the next numbers that have the same recipients. Returns false if one of them has no message.
+    private mutating func beginRun(_ list: Group) -> Bool {
+        guard let first = delivery.unsent.first else { return false }
+        let audience: [Group.Member] = recipients(of: first, in: list)
+        var messages: [FanOut.Message] = []
+        var bytes: Int = 0
+        while let assignment = delivery.unsent.first,
+            messages.isEmpty || recipients(of: assignment, in: list) == audience
+        {
+            guard let message = message(for: assignment, list) else { return false }
+            bytes += message.body.count
+            let isCut: Bool = (messages.count + 1) * audience.count > FanOut.pairsMax
+            guard messages.isEmpty || bytes <= (isCut ? GroupRound.repeatedBytesMax : Limits.batchBytesMax) else {
+                break
+            }
+            messages.append(message)
+            delivery.unsent.removeFirst()
+        }
+        delivery.run = (messages, audience[...])
+        return true
     }
 
     private func recipients(of assignment: GroupOrder.Assignment, in list: Group) -> [Group.Member] {
@@ -228,7 +248,7 @@ extension GroupRound {
     mutating func continueWhenStored(now: Instant, into actions: inout [Action]) {
         guard delivery.fanOuts.allSatisfy(\.isDone) else { return }
         delivery.fanOuts = []
-        guard delivery.unsent.isEmpty else { return sendPortion(now: now, into: &actions) }
+        guard !delivery.hasUnsent else { return sendPortion(now: now, into: &actions) }
         guard delivery.backlog == nil, progress.passedOver.isEmpty else {
             return updateBacklog(now: now, into: &actions)
         }
