@@ -178,6 +178,12 @@ public struct Mailbox: Sendable {
         streams[key]?.isLogged(number) ?? false
     }
 
+    /// A message that is held here. It is `mutating` for the same reason as ``next(after:for:)``.
+    public mutating func entry(_ key: StreamKey, number: StreamNumber) -> PendingMessage? {
+        guard let place = streams.index(forKey: key) else { return nil }
+        return streams.values[place].entry(number)
+    }
+
     /// Whether the message is deleted because all devices have stored it, or was never meant for this mailbox.
     public func isGone(_ key: StreamKey, number: StreamNumber) -> Bool {
         number <= streams[key]?.goneUpTo ?? 0

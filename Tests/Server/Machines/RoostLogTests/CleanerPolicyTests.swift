@@ -17,6 +17,15 @@ import Testing
         #expect(!CleanerPolicy().isWorthSealing(usage(3, live: 0), beside: []), "a hundred dead bytes are too few")
     }
 
+    @Test func `beside people, copies delay a seal and parts get a rest, both within bounds`() {
+        let delays = [0, 3, 60].map {
+            CleanerPolicy.sealDelay(of: .init(segment: 1, accountedBytes: 64 << 20, deadBytes: (64 - $0) << 20))
+        }
+        #expect(delays == [.seconds(0), .seconds(30), .seconds(120)])
+        #expect(CleanerPolicy.rest(afterPartOf: .milliseconds(2)) == .milliseconds(8))
+        #expect(CleanerPolicy.rest(afterPartOf: .seconds(9)) == .milliseconds(100))
+    }
+
     @Test func `the oldest segment without live records is cleaned first`() {
         let segments = [usage(1, live: 100), usage(5, live: 0), usage(2, live: 0), usage(3, live: 1)]
         #expect(policy.victim(among: segments, newest: 9, isSpaceShort: false) == 2)

@@ -116,6 +116,14 @@ public struct CleanerPolicy: Equatable, Sendable {
         return min(max(lag, partBytesRange.lowerBound), partBytesRange.upperBound)
     }
 
+    /// How long a cleaner that is not behind leaves the loops to people after a part.
+    public static func rest(afterPartOf span: TimeSpan) -> TimeSpan { min(span * 4, .milliseconds(100)) }
+
+    /// How much later a segment is sealed while people talk: ten seconds for each MiB that would be copied.
+    public static func sealDelay(of open: Usage) -> TimeSpan {
+        min(.milliseconds(UInt64(open.liveBytes) * 10_000 / (1 << 20)), .seconds(120))
+    }
+
     private func gain(of usage: Usage, newest: UInt32) -> Double {
         let age = Double(newest > usage.segment ? newest - usage.segment : 1)
         return (1 - usage.utilisation) * age / (1 + usage.utilisation)

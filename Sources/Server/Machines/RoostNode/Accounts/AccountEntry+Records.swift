@@ -19,9 +19,10 @@ extension AccountEntry {
         case .message(let head):
             return mailbox.streams[head.key]?.entry(head.number)?.location == location
         case .watermark(let watermark):
-            return mailbox.streams[watermark.key]?.watermarks.contains {
+            guard let place = mailbox.streams.index(forKey: watermark.key) else { return false }
+            return mailbox.streams.values[place].watermarks.contains {
                 $0.reader == watermark.reader && $0.upTo == watermark.upTo && $0.segment == location.segment
-            } ?? false
+            }
         case .receipt(let receipt):
             let key = ReceiptTable.Key(stream: receipt.key, reader: receipt.reader)
             return mailbox.receipts.isLive(key, receipt.progress, in: location.segment)
@@ -48,7 +49,7 @@ extension AccountEntry {
                 head.key, number: head.number, bodyBytes: bodyBytes, location: location, freed: &freed)
             if !isHeld { freed.add(segment: location.segment, bytes: bytes) }
         case .message(let head):
-            let known = mailbox.streams[head.key]?.entry(head.number)
+            let known = mailbox.entry(head.key, number: head.number)
             // Either every device has stored it by now, or this location replaces an earlier one.
             if mailbox.setLocation(location, key: head.key, number: head.number) {
                 if let known { freed.add(known) }

@@ -71,6 +71,12 @@ package struct AccountTable: Sendable {
         entries.index(forKey: user).flatMap { entries.values[$0].mailbox.streams[key] }
     }
 
+    /// Whether a mailbox or register still needs a record. The buffer saves a copy of the entry.
+    func isLive(_ record: ReplicaRecord, at location: LogLocation) -> Bool {
+        guard let index = record.user.flatMap({ entries.index(forKey: $0) }) else { return false }
+        return entries.values.withUnsafeBufferPointer { $0[index].isLive(record, at: location) }
+    }
+
     func register(_ key: Address) -> StoredRegister? {
         entries.index(forKey: key).flatMap { entries.values[$0].register }
     }

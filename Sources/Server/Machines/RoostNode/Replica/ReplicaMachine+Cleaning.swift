@@ -67,8 +67,7 @@ extension ReplicaMachine {
         case .restored(let slot, _):
             return repairs.isLive(slot, in: location.segment)
         case .message, .watermark, .receipt, .register, .lastSeen, .lost, .merged:
-            guard let index = record.user.flatMap({ accounts.index(of: $0) }) else { return false }
-            return accounts[index].isLive(record, at: location)
+            return accounts.isLive(record, at: location)
         }
     }
 
@@ -148,7 +147,7 @@ extension ReplicaMachine {
             let key = StreamKey.ofGroup(head.group, since: recipient.since)
             guard let index = accounts.index(of: recipient.member) else { continue }
             noteRecord(at: index)
-            let known: PendingMessage? = accounts[index].mailbox.streams[key]?.entry(head.number)
+            let known: PendingMessage? = accounts[index].mailbox.entry(key, number: head.number)
             guard accounts[index].mailbox.setLocation(location, key: key, number: head.number, isShared: true)
             else { continue }
             mailboxes += 1

@@ -17,9 +17,11 @@ struct LogCleaner {
     private enum State {
         /// Can become ``offering``.
         case idle
+        /// Between two parts. Can become ``offering``.
+        case resting(UInt32, next: Int, until: Instant)
         /// A reader thread prepares a part for the shards. Can become ``waiting`` or ``idle``.
         case offering(UInt32)
-        /// The shards have a part, and some have not answered. Can become ``offering`` or ``idle``.
+        /// The shards have a part, and some have not answered. Can become any other state.
         case waiting(UInt32, shards: [Int], next: Int?, since: Instant)
     }
 
@@ -31,9 +33,13 @@ struct LogCleaner {
         if case .idle = state { true } else { false }
     }
 
-    /// When to check whether all shards have answered.
+    /// When to go on, or to check whether all shards have answered.
     var nextDeadline: Instant {
-        if case .waiting(_, _, _, let since) = state { since + LogCleaner.answerSpanMax } else { .distantFuture }
+        switch state {
+        case .waiting(_, _, _, let since): since + LogCleaner.answerSpanMax
+        case .resting(_, _, let until): until
+        case .idle, .offering: .distantFuture
+        }
     }
 
     mutating func begin(_ segment: UInt32) -> Step {
@@ -47,9 +53,14 @@ struct LogCleaner {
         return advance()
     }
 
-    mutating func cleaned(_ segment: UInt32, by shard: Int) -> Step? {
+    /// `mayRest` says whether the part at an offset can wait.
+    mutating func cleaned(_ segment: UInt32, by shard: Int, now: Instant, mayRest: (Int) -> Bool) -> Step? {
         guard case .waiting(segment, var shards, let next, let since) = state else { return nil }
         shards.removeAll { $0 == shard }
+        if shards.isEmpty, let next, mayRest(next) {
+            state = .resting(segment, next: next, until: now + CleanerPolicy.rest(afterPartOf: now.since(since)))
+            return nil
+        }
         state = .waiting(segment, shards: shards, next: next, since: since)
         return advance()
     }
@@ -60,6 +71,10 @@ struct LogCleaner {
     }
 
     mutating func timerFired(now: Instant) -> Step? {
+        if case .resting(let segment, let next, let until) = state, now >= until {
+            state = .offering(segment)
+            return .offer(segment: segment, from: next)
+        }
         guard case .waiting(let segment, _, _, _) = state, now >= nextDeadline else { return nil }
         state = .idle
         return .abandon(segment: segment)

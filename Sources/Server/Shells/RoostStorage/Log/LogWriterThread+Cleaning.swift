@@ -18,7 +18,10 @@ extension LogWriterThread {
             table.update(segment) { $0.deadBytes += bytes }
             isCleanerDue = true
         case .cleaned(let segment, let shard):
-            follow(cleaner.cleaned(segment, by: shard))
+            let step: LogCleaner.Step? = cleaner.cleaned(segment, by: shard, now: now) {
+                yieldsToPeople(now: now) && partBytes(at: $0) == CleanerPolicy.partBytesRange.lowerBound
+            }
+            follow(step)
         case .offered(let segment, let shards, let next):
             follow(cleaner.offered(segment, to: shards, next: next, now: now))
         case .notOffered(let segment):
@@ -80,8 +83,17 @@ extension LogWriterThread {
         {
             try roll()
         } else if options.policy.isWorthSealing(openUsage, beside: usages) {
-            if now >= nextSeal { try roll() } else { nextSealLook = nextSeal }
+            let delayed: Instant = min(nextSeal + CleanerPolicy.sealDelay(of: openUsage), quietAt)
+            let due: Instant = yieldsToPeople(now: now) ? max(nextSeal, delayed) : nextSeal
+            if now >= due { try roll() } else { nextSealLook = due }
         }
+    }
+
+    private func yieldsToPeople(now: Instant) -> Bool { now < quietAt && !status.isDiskFull.load(ordering: .relaxed) }
+
+    private func partBytes(at offset: Int) -> Int {
+        let written: UInt64 = status.bytesWritten.load(ordering: .relaxed) - writtenBeforeCleaning
+        return CleanerPolicy.partBytes(at: offset, writtenBytes: Int(written), segmentBytesMax: options.segmentBytesMax)
     }
 
     private func follow(_ step: LogCleaner.Step?) {
@@ -92,12 +104,8 @@ extension LogWriterThread {
                 isCleanerDue = true
                 return cleaner.stop(segment)
             }
-            let written = status.bytesWritten.load(ordering: .relaxed)
-            if offset == 0 { writtenBeforeCleaning = written }
-            let bytes = CleanerPolicy.partBytes(
-                at: offset, writtenBytes: Int(written - writtenBeforeCleaning),
-                segmentBytesMax: options.segmentBytesMax)
-            reading.offer(state, from: offset, bytes: bytes)
+            if offset == 0 { writtenBeforeCleaning = status.bytesWritten.load(ordering: .relaxed) }
+            reading.offer(state, from: offset, bytes: partBytes(at: offset))
         case .delete(let segment):
             if table[segment]?.isCleanable == true { deletions.append(segment) }
             hasCleaned = true

@@ -27,6 +27,8 @@ final class LogWriterThread {
     var writtenBeforeCleaning: UInt64 = 0
     /// Whether the cleaner has finished a segment since it last found nothing to clean.
     var hasCleaned = false
+    /// Until then people are talking. Lazy records show that, because the cleaner's own are durable.
+    private(set) var quietAt: Instant = .zero
     var isCleanerDue = false
     var nextCleanerLook = Instant.zero
     var nextReview = Instant.zero
@@ -60,6 +62,7 @@ final class LogWriterThread {
 
     /// Pending bytes are written when they reach this size, which limits the memory for a large group.
     private static let writeBytes = 1024 * 1024
+    private static let quietSpan: TimeSpan = .milliseconds(100)
     private static let spaceLookInterval = TimeSpan.seconds(1)
     /// A longer sync is logged, but at most once per `warningInterval`.
     private static let syncSpanUsual = TimeSpan.milliseconds(250)
@@ -145,7 +148,7 @@ final class LogWriterThread {
             if case .append(let records, let durability, let shard, let token, let bytes) = command {
                 try append(records, shard: shard, token: token)
                 releasedBytes += bytes
-                if durability == .durable { durableAppends += 1 }
+                if durability == .durable { durableAppends += 1 } else { quietAt = now + LogWriterThread.quietSpan }
             } else {
                 try carryOut(command, now: now)
             }
