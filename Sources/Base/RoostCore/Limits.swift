@@ -235,7 +235,7 @@ public enum Limits {
     /// Rate of `receiptsKnown` frames per session: a client needs at most one per second.
     public static let receiptsKnownRate = Rate(burst: 20, interval: .milliseconds(500))
     /// Receipts that a shard can repeat if owners may have missed them: what its clients acknowledge in some seconds.
-    public static let sentReceiptsMax = 8192
+    public static let sentReceiptsMax = 65_536
     /// Streams of one mailbox with unread messages that an owner reports: they fit into one frame between nodes.
     public static let unreadStreamsMax = 16_384
 

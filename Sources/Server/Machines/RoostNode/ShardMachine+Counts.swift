@@ -31,6 +31,8 @@ extension ShardMachine {
         public var evictions = 0
         /// Operations waiting for a majority.
         public var operations = 0
+        /// Receipts that the gateway had no room to keep for a repetition, since the start.
+        public var forgottenReceipts: Int = 0
         /// Slots being copied to this node.
         public var slotsArriving = 0
         /// Slots with lost log data that has not been copied from other owners yet.

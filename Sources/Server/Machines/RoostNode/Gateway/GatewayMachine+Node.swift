@@ -25,7 +25,7 @@ extension GatewayMachine {
 
     func count(into counts: inout ShardMachine.Counts) {
         (counts.sessions, counts.homeSearches) = (sessions.count, registers.searchCount)
-        counts.operations = calls.count + registers.count
+        (counts.operations, counts.forgottenReceipts) = (calls.count + registers.count, receipts.forgottenCount)
     }
 
     /// Closes all sessions because the node is stopping, each with its own random reconnect delay.

@@ -29,6 +29,8 @@ package struct ReceiptSender: Sendable {
     /// Whether there is something to tick for even without sessions.
     var hasRefusals: Bool { !refusedMailboxes.isEmpty }
 
+    package var forgottenCount: Int { sent.forgotten }
+
     // MARK: Reporting
 
     /// Puts a client's ack or read into the basket.
@@ -187,9 +189,8 @@ package struct ReceiptSender: Sendable {
         guard let ring = view.ring else { return }
         for owner in exchange(&refusingOwners, with: []).sorted() { resend(to: owner, view, now: now, into: &actions) }
         sent.resend(to: .init(mailboxes: exchange(&refusedMailboxes, with: [])), now: now)
-        sent.tick(now: now) { mailbox in
-            guard !view.unreachable.isEmpty else { return false }
-            return isSearched(mailbox)
+        sent.tick(now: now, keepsAny: !view.unreachable.isEmpty) { mailbox in
+            isSearched(mailbox)
                 || !view.unreachable.isDisjoint(with: ring.owners(of: view.slot(of: mailbox, in: ring)))
         }
     }

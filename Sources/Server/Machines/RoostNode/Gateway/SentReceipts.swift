@@ -49,11 +49,18 @@ struct SentReceipts: Sendable {
     /// When to call `takeDue` next.
     private(set) var nextDeadline = Instant.distantFuture
 
+    /// How many receipts were dropped before their time.
+    private(set) var forgotten: Int = 0
+
     var isEmpty: Bool { current.isEmpty && older.isEmpty }
 
-    /// Remembers the latest value. A new name is ignored when the table is full.
+    /// Remembers the latest value. A full table begins a new generation early: a link that has just broken has lost the
+    /// newest receipts.
     mutating func note(_ name: Name, _ kind: ReplicaRequest.Kind) {
-        guard current.count < Limits.sentReceiptsMax || current[name] != nil else { return }
+        if current.count >= Limits.sentReceiptsMax, current[name] == nil {
+            forgotten += older.count
+            turn(keeping: [:])
+        }
         current[name] = kind
     }
 
@@ -61,15 +68,18 @@ struct SentReceipts: Sendable {
     func last(_ name: Name) -> ReplicaRequest.Kind? { current[name] ?? older[name] }
 
     /// Starts a new generation when it is time.
-    mutating func tick(now: Instant, isKept: (Address) -> Bool) {
+    mutating func tick(now: Instant, keepsAny: Bool, isKept: (Address) -> Bool) {
         // A pass needs the older generation, but endless passes must not keep the table full.
         guard now >= (nextDeadline == .distantFuture ? nextTurn : nextTurn + SentReceipts.generation) else { return }
-        pass?.position = 0
         nextTurn = now + SentReceipts.generation
-        var kept = older.filter { isKept($0.key.mailbox) && current[$0.key] == nil }
-        if kept.count > Limits.sentReceiptsMax { kept = [:] }
-        older = current
-        current = kept
+        turn(keeping: keepsAny ? older.filter { isKept($0.key.mailbox) && current[$0.key] == nil } : [:])
+    }
+
+    private mutating func turn(keeping kept: OrderedDictionary<Name, ReplicaRequest.Kind>) {
+        pass?.position = 0
+        older = exchange(&current, with: kept)
+        // A large table that grows stops the loop.
+        current.reserveCapacity(older.count)
     }
 
     /// Starts a pass over all receipts now, or after the one in progress.

@@ -19,6 +19,8 @@ final class NodeCounters: Sendable {
     private let errors: [ErrorCode: Counter]
     private let peerVersionsRefused = Counter(label: "roost_peer_version_refusals_total")
     private let peersRefused = Counter(label: "roost_peer_refusals_total")
+    private let peerMessages: Counter = Counter(label: "roost_peer_messages_sent_total")
+    private let records: Counter = Counter(label: "roost_log_records_total")
 
     init() {
         framesReceived = NodeCounters.counters("roost_client_frames_received_total", ClientFrame.kinds)
@@ -67,6 +69,11 @@ final class NodeCounters: Sendable {
     func sent(_ frame: ServerFrame) {
         framesSent[frame.kind].increment()
         if case .error(let error) = frame { errors[error.code]?.increment() }
+    }
+
+    func add(peerMessages: Int, records: Int) {
+        if peerMessages > 0 { self.peerMessages.increment(by: peerMessages) }
+        if records > 0 { self.records.increment(by: records) }
     }
 
     func frameRefused() {

@@ -70,6 +70,7 @@ final class NodeMetrics: AdminFeature {
         raise(Counter(label: "roost_account_evictions_total"), to: counts.map(\.evictions).reduce(0, +))
         raise(Counter(label: "roost_home_searches_total"), to: counts.map(\.homeSearches).reduce(0, +))
         raise(Counter(label: "roost_home_moves_total"), to: counts.map(\.homeMoves).reduce(0, +))
+        raise(Counter(label: "roost_receipts_forgotten_total"), to: counts.map(\.forgottenReceipts).reduce(0, +))
         Gauge(label: "roost_memory_bytes").record(SystemMemory.usedBytes ?? usage.memoryBytes)
         Gauge(label: "roost_memory_limit_bytes").record(usage.memoryLimitBytes)
         Gauge(label: "roost_memory_full").record(usage.isMemoryFull ? 1 : 0)

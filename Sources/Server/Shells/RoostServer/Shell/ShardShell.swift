@@ -58,7 +58,7 @@ final class ShardShell: @unchecked Sendable {
     private var writtenClients: [GatewayToken] = []
     private var backloggedCount = 0
     private var isTickEnding = false
-    private var hasLogged = false
+    private var totals: TickTotals = TickTotals()
     /// The links that run on this loop, for all shards of its lane.
     var links: [NodeID: PeerLink] = [:]
     /// The connections that the machine knows of, on any loop.
@@ -208,8 +208,7 @@ final class ShardShell: @unchecked Sendable {
         // New output from here on schedules the next end of a tick.
         isTickEnding = false
         takeInbox()
-        if hasLogged { log.finish() }
-        hasLogged = false
+        totals.report(to: log, counters)
         while let outbox = unflushedOutboxes.popLast() { outbox.flush() }
         regions?.flush()
         flushSiblings()
@@ -238,15 +237,16 @@ final class ShardShell: @unchecked Sendable {
             client.connection.close(code: code.rawValue, reason: code.reason)
         case .append(let records, let isDurable, let token):
             let durability: LogDurability = isDurable ? .durable : .lazy
-            noteLogged()
+            totals.appended(records: records.count)
+            endTickLater()
             if !log.append(records, durability: durability, shard: shard, token: token, isLast: false) {
                 machine.appendRefused(token, now: .now, into: &actions)
             }
         case .read(let locations, let token):
             log.read(locations, shard: shard, token: token)
         case .freed(let segment, let bytes):
-            noteLogged()
-            log.release(segment: segment, bytes: bytes, isLast: false)
+            totals.free(Int(bytes), of: segment)
+            endTickLater()
         case .cleaned(let segment):
             log.cleaned(segment: segment, shard: shard)
         case .merged(let slot, let version):
@@ -266,13 +266,9 @@ final class ShardShell: @unchecked Sendable {
         }
     }
 
-    private func noteLogged() {
-        hasLogged = true
-        endTickLater()
-    }
-
     private func send(_ message: PeerMessage, to peer: NodeID) {
         guard peer == node else {
+            totals.peerMessages += 1
             guard let outbox = outboxes[peer] else { return sendAbroad(message, to: peer) }
             outbox.send(message, scratch: &encodedMessage)
             // The heartbeat flushes only the outbox of the link's own loop.

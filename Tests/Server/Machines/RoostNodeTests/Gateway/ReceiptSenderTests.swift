@@ -27,6 +27,18 @@ struct ReceiptSenderTests {
         #expect(bench.takeAsked() == [bench.nodes[1]])
     }
 
+    @Test mutating func `a full table drops its oldest receipts, and counts them`() {
+        for stream in 1...2 * Limits.sentReceiptsMax {
+            #expect(receipts.forgottenCount == 0)
+            let key = StreamKey(device: DeviceID(UInt64(100 + stream)), stream: 7)
+            receipts.notify(
+                bench.alice, key: key, reader: bench.bob, deliveredUpTo: 1, readUpTo: 0, &bench.view,
+                into: &bench.actions)
+            bench.actions = []
+        }
+        #expect(receipts.forgottenCount == Limits.sentReceiptsMax)
+    }
+
     @Test(arguments: [true, false])
     mutating func `an old receipt is kept only while an owner is out of reach`(isUp: Bool) {
         bench.view.setLink(to: bench.nodes[2], isUp: isUp)
