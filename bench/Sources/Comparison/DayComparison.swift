@@ -92,7 +92,7 @@ struct DayComparison: Report {
     private var work: [String] {
         let kinds: [NodeWork.Kind] = NodeWork.Kind.allCases
         let cells: [[String]] = rows.map { row in
-            [row.server, "\(row.rate)"] + kinds.map { row.perMessage[$0].map { decimal($0.median, 1) } ?? "–" }
+            [row.server, "\(row.rate)"] + kinds.map { row.perMessage[$0].map { decimal($0.median, 2) } ?? "–" }
         }
         return ComparisonTable.aligned([["for one message", "messages/s"] + kinds.map(\.name)] + cells)
     }

@@ -98,7 +98,7 @@ struct MixedReport: KeptReport {
             )
         }
         let work: [String] = NodeWork.Kind.allCases.map { kind in
-            "\(kind.name) \(perMessage[kind].map { decimal($0, 1) } ?? "–")"
+            "\(kind.name) \(perMessage[kind].map { decimal($0, 2) } ?? "–")"
         }
         if !perMessage.isEmpty { lines.append("a message  " + work.joined(separator: ", ")) }
         if let generator { lines.append(generator.text) }

@@ -27,12 +27,8 @@ struct PeerCommand: AsyncParsableCommand {
             try [options.server()] + also.map { try options.server(at: NodeAddress($0), pid: nil) }
         try OpenFiles.require(load.pairs * 2)
         try OpenFiles.warn(about: servers.map(\.process), sockets: load.pairs * 2, nodes: servers.count)
-        let plans = (0..<load.pairs).map { index in
-            PairPlan(
-                index: index, stream: StreamID(UInt64(index) + 1), sender: options.peer.credentials(index * 2),
-                receiver: options.peer.credentials(index * 2 + 1), senderNode: servers[index % servers.count].address,
-                receiverNode: servers[(index + 1) % servers.count].address)
-        }
+        let plans: [PairPlan] = PairPlan.across(
+            servers.map(\.address), devices: (0..<load.pairs * 2).map(options.peer.credentials))
         let outcome = try await LoadRun(
             options: load, target: options.peer.target, plans: plans, servers: servers.map(\.process)
         ).run()
