@@ -35,7 +35,7 @@ public struct NodeSettings: Equatable, Sendable {
     /// work. At most 8, because all loops share one log thread.
     public static func defaultLoops(cores: Int) -> Int { min(max(cores / 2, 1), 8) }
     /// How long an event loop with many active clients lets frames gather; 0 for not at all.
-    public var pollIntervalMilliseconds = 4
+    public var pollIntervalMilliseconds = 1
     /// Whether an idle node skips its pauses. A poll interval that the operator has set holds at any load.
     public var pausesOnlyWhenBusy = true
     /// How long the log lets records gather: four polls, because a sync costs more CPU time than a poll.

@@ -101,7 +101,7 @@ import Testing
     }
 
     @Test func `the log waits for four poll intervals, or not at all`() async throws {
-        #expect(try await NodeSettings.read(flags: [:], file: nil).syncInterval == .milliseconds(16))
+        #expect(try await NodeSettings.read(flags: [:], file: nil).syncInterval == .milliseconds(4))
         #expect(try await NodeSettings.read(flags: ["poll-interval-ms": "0"], file: nil).syncInterval.nanoseconds == 0)
     }
 

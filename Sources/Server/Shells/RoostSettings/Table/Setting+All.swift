@@ -19,7 +19,7 @@ extension Setting {
             "Number of event loops. Each serves a share of the slots. (default: half the cores, 1 to 8)"),
         Setting(
             "poll-interval-ms", \.pollIntervalMilliseconds, .time(0...10, .milliseconds),
-            "How long frames may wait to save CPU time, 0 to 10. (default: 4 while the node is busy, otherwise 0)"),
+            "How long frames may wait to save CPU time, 0 to 10. (default: 1 while the node is busy, otherwise 0)"),
         Setting(
             "free-bytes-min", \.freeBytesMin, .diskSpace,
             "Refuse new messages below this free space, such as 10G. (default: 5% of the disk, at least 1G)"),
