@@ -12,7 +12,7 @@ extension Mailbox {
 
     /// Whether the mailbox has room for a message from a person.
     func room(for sender: Address, on key: StreamKey, limits: MailboxLimits) -> AppendDecision {
-        // Fully acked messages are deleted within a second or two and do not count. This limit covers the case that the
+        // Fully acked messages are deleted within seconds and do not count. This limit covers the case that the
         // deletion is delayed.
         guard fullyAckedMessages < 2 * limits.whole.messages, fullyAckedBytes < 2 * limits.whole.bytes else {
             return .mailboxFull

@@ -4,7 +4,7 @@ import RoostMessages
 import RoostNode
 import Testing
 
-/// What a message costs three nodes among many others. `Design/Architecture.md` has the same numbers.
+/// What a message costs three nodes among many others. Each is the first of its stream.
 @Suite("Cost of a day")
 struct DayCostTests {
     private let names = (0..<1000).map { "user\($0)" }
@@ -53,7 +53,10 @@ struct DayCostTests {
         for turn in 0..<500 {
             let author = turn * 377 % names.count
             cluster.say(
-                .send(.init(to: recipient(of: author, turn: turn), stream: 7, number: 1, body: [1])), people[author])
+                .send(
+                    .init(
+                        to: recipient(of: author, turn: turn), stream: StreamID(UInt64(turn + 1)), number: 1, body: [1])
+                ), people[author])
             cluster.pass(.milliseconds(10))
             if turn % 10 == 9 { deliveries += readAll() }
         }

@@ -37,12 +37,15 @@ struct SentReceipts: Sendable {
 
     /// How many receipts one step visits.
     private static let portion = 256
+    /// How many of the latest may outlast their generation. Each takes a hash, all in one step.
+    private static let keptMax: Int = 8192
     /// How long a generation lasts. A broken link is noticed well before that.
     static let generation = TimeSpan.seconds(15)
 
     private var current: OrderedDictionary<Name, ReplicaRequest.Kind> = [:]
     private var older: OrderedDictionary<Name, ReplicaRequest.Kind> = [:]
-    private var nextTurn = Instant.zero
+    /// `nil` from an early turn to the next tick.
+    private var nextTurn: Instant? = .zero
     /// The pass in progress. Its position counts through `older`, then through `current`.
     private var pass: (targets: Targets, position: Int)?
     private var nextTargets = Targets()
@@ -60,6 +63,7 @@ struct SentReceipts: Sendable {
         if current.count >= Limits.sentReceiptsMax, current[name] == nil {
             forgotten += older.count
             turn(keeping: [:])
+            nextTurn = nil
         }
         current[name] = kind
     }
@@ -69,10 +73,20 @@ struct SentReceipts: Sendable {
 
     /// Starts a new generation when it is time.
     mutating func tick(now: Instant, keepsAny: Bool, isKept: (Address) -> Bool) {
+        guard let due: Instant = nextTurn else {
+            nextTurn = now + SentReceipts.generation
+            return
+        }
         // A pass needs the older generation, but endless passes must not keep the table full.
-        guard now >= (nextDeadline == .distantFuture ? nextTurn : nextTurn + SentReceipts.generation) else { return }
+        guard now >= (nextDeadline == .distantFuture ? due : due + SentReceipts.generation) else { return }
         nextTurn = now + SentReceipts.generation
-        turn(keeping: keepsAny ? older.filter { isKept($0.key.mailbox) && current[$0.key] == nil } : [:])
+        var kept: OrderedDictionary<Name, ReplicaRequest.Kind> = [:]
+        if keepsAny {
+            forgotten += max(older.count - SentReceipts.keptMax, 0)
+            for (name, kind) in older.elements.suffix(SentReceipts.keptMax)
+            where current[name] == nil && isKept(name.mailbox) { kept[name] = kind }
+        }
+        turn(keeping: kept)
     }
 
     private mutating func turn(keeping kept: OrderedDictionary<Name, ReplicaRequest.Kind>) {

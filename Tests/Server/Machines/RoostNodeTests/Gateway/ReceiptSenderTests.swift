@@ -37,6 +37,9 @@ struct ReceiptSenderTests {
             bench.actions = []
         }
         #expect(receipts.forgottenCount == Limits.sentReceiptsMax)
+        tick()
+        receipts.resend(to: bench.nodes[2], bench.view, now: bench.now, into: &bench.actions)
+        #expect(bench.takeAsked().count == 256, "the next tick spares the generation that has just ended")
     }
 
     @Test(arguments: [true, false])

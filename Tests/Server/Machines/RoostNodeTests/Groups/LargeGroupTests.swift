@@ -35,7 +35,8 @@ struct LargeGroupTests {
         #expect(bodies == expected)
     }
 
-    @Test(arguments: [(1, 50), (2000, 21)])
+    /// The first message has a round of its own.
+    @Test(arguments: [(1, 49), (2000, 21)])
     func `a burst goes in portions, and a small one to each member at once`(bytes: Int, atOnce: Int) throws {
         var cluster = try ShardCluster(nodes: 3, shards: 1)
         try cluster.register("alice")
