@@ -48,7 +48,7 @@ def test_absent_people_get_everything_at_the_end(node):
     assert samples["shown"] + samples["shownInGroups"] < counts["received"] / 2
     assert counts["received"] == report["due"]
     assert samples["generatorLateness"] == counts["toPeople"] + counts["toSmallGroups"]
-    assert all(report["perMessage"][kind] > 0 for kind in ("logBytes", "syncs"))
+    assert all(report["perMessage"][kind] > 0 for kind in ("logRecords", "logBytes", "syncs"))
     assert "for one message" in check(BENCH, "comparison", "--day", node.folder)
 
 
