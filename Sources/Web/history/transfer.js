@@ -111,8 +111,9 @@ export async function readHistory(file, user) {
  * @param {IDBObjectStore} table Of the entries.
  * @param {Awaited<ReturnType<typeof readHistory>>} history Only the first one counts.
  * @param {number} kept The last key of an earlier device in this browser. What it has missed comes behind that.
+ * @param {string} [undeleted] The author whose messages replace the lines of their deletion.
  */
-export async function addHistory({ store, marks }, table, { entries, lifetimes }, kept = 0) {
+export async function addHistory({ store, marks }, table, { entries, lifetimes }, kept = 0, undeleted = undefined) {
     /** @type {Entry[]} */
     const here = await result(table.getAll());
     const since = here.filter(({ key }) => key > kept);
@@ -121,7 +122,8 @@ export async function addHistory({ store, marks }, table, { entries, lifetimes }
     const erased = new Set(since.flatMap(({ chat, event }) => (event?.event === "erased" ? chat : [])));
     for (const entry of entries) {
         const same = entry.message ? known.get(entry.message) : undefined;
-        const isOpened = same && isPlaceholder(same) && !isPlaceholder(entry);
+        const isBack = same?.type === "gone" && same.author === undeleted;
+        const isOpened = same && (isPlaceholder(same) || isBack) && !isPlaceholder(entry);
         if (isOpened && same.author === entry.author && same.chat === entry.chat) {
             await store.put({ ...same, ...entry, key: same.key });
             await marks.confirmOpened(entry.chat, entry.message ?? "");

@@ -130,7 +130,7 @@ export async function versionsFor({ api, client }, typed) {
 
 /**
  * Takes over the latest version of each device, and returns the number of new messages. With `readsAll`, no deletion in
- * a backup counts, and the oldest text of a message does.
+ * a backup counts, nor one that a thief can have caused here, and the oldest text of a message does.
  *
  * @param {Home} home
  * @param {Source[]} versions In the order of `versionsFor`.
@@ -149,17 +149,17 @@ export async function takeOverVersions(home, versions, { devices, skipsDamage, r
         return texts;
     };
     const before = await count();
-    await addMissing(home, records);
+    await addMissing(home, records, readsAll);
     return Math.max(0, await count() - before);
 }
 
 /** @param {Home} home @param {Saved[]} records */
-async function addMissing({ client }, records) {
+async function addMissing({ client }, records, undeletes = false) {
     const { user } = (await client.forBackup()).own;
     const missing = records.filter(({ chat }) => chat).map(frozen);
     await client.share(client.database.change(async (changes, transaction) => {
         const last = await result(transaction.objectStore("entries").openKeyCursor(null, "prev"));
-        await addRecords(changes, transaction, missing, user, Number(last?.key ?? 0));
+        await addRecords(changes, transaction, missing, user, Number(last?.key ?? 0), undeletes);
     }));
 }
 
@@ -185,15 +185,15 @@ async function endOtherLogins({ api }, own) {
  * @param {string} user
  * @param {number} upTo The key behind which later messages come.
  */
-async function addRecords(changes, transaction, records, user, upTo) {
+async function addRecords(changes, transaction, records, user, upTo, undeletes = false) {
     const [store, payloads] = [transaction.objectStore("entries"), transaction.objectStore("payloads")];
     const here = new Set((await result(store.getAll())).map(({ chat, atMs }) => `${chat} ${atMs}`));
     const [keys, values] = await Promise.all([result(payloads.getAllKeys()), result(payloads.getAll())]);
     const gone = new Set(keys.filter((_, i) => values[i] !== "here"));
     const isNew = (/** @type {Saved} */ { id, chat, atMs }) =>
-        !(id ? gone.has(goneKey(id)) : here.has(`${chat} ${atMs}`));
+        !(id ? !undeletes && gone.has(goneKey(id)) : here.has(`${chat} ${atMs}`));
     const entries = entriesOf(records.filter(isNew), user);
-    await addHistory(changes, store, { entries, lifetimes: [] }, upTo);
+    await addHistory(changes, store, { entries, lifetimes: [] }, upTo, undeletes ? user : undefined);
     for (const { id, had, chat, author } of records) {
         if (had && !chat && !gone.has(goneKey(had))) payloads.put("here", goneKey(had));
         if (id) payloads.put("restored", chat ? `${chat} ${id} ${author}` : goneKey(id));

@@ -17,7 +17,7 @@ export const firstScreen = new Promise((resolve) => {
  * @param {HTMLElement} screen
  */
 export function show(screen) {
-    for (const old of document.querySelectorAll(".gate, .app, dialog")) old.remove();
+    for (const old of document.querySelectorAll(".gate, .app, .app ~ .toast, #news *, dialog")) old.remove();
     document.title = "Roost";
     document.body.append(screen);
     noteShown();

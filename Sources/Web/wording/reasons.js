@@ -45,7 +45,8 @@ export const reasons = () => ({
     CODE_INCOMPLETE: t("Your chats are not saved for this recovery code. Replace the code."),
     CODE_UNCONFIRMED: t("This device saves no backup until you confirm in Settings, Recovery that the code is yours."),
     CODE_ENDED: t("The account was taken back. Set a password with your link, and enter that one here."),
-    CODE_PROTECTED: t("The password was set without the old one. This works again three days after that."),
+    CODE_PROTECTED: t("The password was set without the old one. Wait three days, or use your code in Settings, "
+        + "Recovery, “I have forgotten my password”."),
     NO_LINK: t("No device is waiting. Log in on the new one first."),
     MEMBERS_UNCONFIRMED: t("No member has confirmed who is in this group. Answer the question in the chat first."),
     NO_KEYS: t("This person has not opened Roost yet."),

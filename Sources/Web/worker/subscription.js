@@ -46,5 +46,6 @@ export const renewSubscription = ({ pushManager }, { device, token }, isNew = fa
  */
 export async function endSubscription(registration) {
     for (const notification of await registration.getNotifications()) notification.close();
+    /** @type {any} */ (navigator).setAppBadge?.(0).catch(() => {});
     await (await registration.pushManager?.getSubscription())?.unsubscribe();
 }

@@ -48,6 +48,23 @@ struct BackupRecordTests {
         for merge in vectors.merges { #expect(BackupFormat.merge(merge.backups) == merge.merged, "\(merge.rule)") }
     }
 
+    @Test func `earlier versions undo what a stolen device has deleted`() throws {
+        let history: TestHistory = try TestHistory()
+        try history.receive(.text("erased"), from: "carol", in: "carol")
+        let own: MessageID = try history.receive(.text("own"), from: "alice")
+        let regretted: MessageID = try history.receive(.text("regretted"))
+        let full: [BackupFormat.Record] = try history.run { try BackupRecords($0).page(after: 0).compactMap(\.record) }
+        try history.receive(.erasure(), from: "alice", in: "carol", minute: 1)
+        try history.receive(.deletion(own), from: "alice", minute: 1)
+        try history.receive(.deletion(regretted), minute: 1)
+        let counts: [Int] = try [false, true, true].map { (undeleting: Bool) throws -> Int in
+            try history.run { try BackupRecords($0).takeOver(full, undeleting: undeleting) }
+        }
+        #expect(counts == [0, 2, 0])
+        let bodies: [RoostClient.Message.Body] = try history.messages().map(\.body)
+        #expect(bodies == [.deleted, .text("own")])
+    }
+
     @Test func `an erasure for both reaches other backups`() throws {
         let (old, new) = (try TestHistory(), try TestHistory())
         try old.receive(.text("kept"))

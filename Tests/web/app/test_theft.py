@@ -6,8 +6,8 @@ from harness.http_client import request
 from harness.operating import finish
 
 from .review import review
-from .test_recovery import NEW_PASSWORD, OTHER_CODE, act, link, make_code, save, type_code
-from .world import PASSWORD, PHONE, nodes, same
+from .test_recovery import HISTORY, NEW_PASSWORD, OTHER_CODE, act, link, make_code, recover, save, type_code
+from .world import PASSWORD, PHONE, nodes, same, until
 
 THEFT = "Somebody else has my account"
 THIEFS = "stolen horse"
@@ -30,8 +30,7 @@ def confirm(tab, password=NEW_PASSWORD):
 def renew_code(tab, row):
     tab.push(row)
     tab.page.check("#kept")
-    if tab.find("#old-code").count():
-        tab.click("dialog .row", "Go on without these chats")
+    same(tab.find("#old-code").count(), 0)
     confirm(tab)
     tab.see(".done", "Your new code has replaced all earlier ones.")
     same(tab.find(".done").count(), 3)
@@ -65,6 +64,7 @@ def test_a_stolen_password_and_the_operator(world):
     mira.page.fill("#field-0", f"{mira.url}#reset={json.loads(taken.stdout)['code']}")
     mira.press("Enter")
     mira.see("h1", "Choose a new password")
+    mira.see_no(".hint", "stay so")
     mira.enter_password(NEW_PASSWORD)
     look(mira, "a5-unlinked", ".gate .card", "I have no other device")
     mira.push("I have no other device")
@@ -124,6 +124,89 @@ def test_a_stolen_phone_and_a_linked_device(world):
     mira.page.reload()
     mira.until("document.querySelector('.app')?.home.watch.mark")
     same(act(mira, "return [home.watch.isPasswordNew, home.watch.known.newLogins]"), [False, []])
+
+
+def test_earlier_versions_undo_the_deletions_of_a_stolen_phone(world):
+    mira, jonas = world.pair()
+    jonas.tell(mira, "His")
+    mira.tell(jonas, "Hers")
+    mira.tick("Hers", "Read")
+    code, phone = make_code(mira), link(world, mira)
+    mira.see_no("dialog")
+
+    def texts(tab):
+        return [entry[1] for entry in act(tab, HISTORY, jonas.name) if "erased" not in entry[1]]
+
+    def delete(tab, chat, text):
+        tab.open_chat(chat)
+        tab.see(".msg", text)
+        act(tab, """const about = (await home.client.entries(value[0])).find(({ text }) => text === value[1]).message;
+            await home.client.send({ to: value[0], kind: "DELETION", about, body: { text: "" } })""", [chat, text])
+
+    def bring_back(tab, reads_all=True):
+        tab.go("settings/recovery")
+        tab.click(".room .row", "Bring back lost chats")
+        tab.page.fill("#code", code)
+        tab.push("Look for backups")
+        tab.see("dialog .switch[id^=row-Also]").set_checked(reads_all)
+        tab.push("Bring them back")
+        tab.see_no("dialog")
+        return texts(tab)
+
+    delete(phone, jonas.name, "Hers")
+    delete(jonas, mira.name, "His")
+    until("the deletions", lambda: texts(mira) == [])
+    same([bring_back(mira, reads_all=False), bring_back(mira)], [[], ["Hers"]])
+    phone.go(f"chat/{jonas.name}/details")
+    phone.push("Erase this chat for both")
+    phone.push("Erase it")
+    until("the erasure", lambda: texts(mira) == [])
+    save(mira)
+    # The next browser must find the erasure in the backup.
+    mira.page.route("**/v1/me/backup", lambda route: (
+        route.abort() if route.request.method == "PATCH" else route.continue_()))
+    same([bring_back(mira), bring_back(mira)], [["His", "Hers"]] * 2)
+    new = recover(world, mira.name, code)
+    same([texts(new), bring_back(new)], [[], ["His", "Hers"]])
+
+
+def test_the_guide_leads_on_after_a_password_without_the_code(world):
+    mira = world.person("mira", **PHONE)
+    code = make_code(link(world, mira))
+    mira.see_no("dialog")
+    mira.go("settings/theft")
+    mira.push("My password no longer works")
+    confirm(mira)
+    look(mira, "d1-protected", ".hint", "First set the password again")
+    sample = json.loads((nodes.ROOT / "Tests/released/records/password-by-device").read_text())
+    act(mira, """const { mark, atMs } = JSON.parse(localStorage["roost password"]);
+        localStorage["roost password"] = JSON.stringify({ ...value, mark, atMs })""", sample)
+    mira.push("Log out my other devices")
+    confirm(mira)
+    mira.see_no(".room .row", "Replace the code")
+    mira.push("I have a recovery code")
+    mira.page.fill("#code", code)
+    confirm(mira)
+    renew_code(mira, "Replace the code")
+
+
+def test_a_logged_out_browser_keeps_no_message_in_its_page(world):
+    mira, jonas = world.pair()
+    other = link(world, mira)
+    mira.see_no("dialog")
+    mira.open_chat(jonas.name)
+    # The second one waits for its turn.
+    for text in "Marmalade", "More Marmalade":
+        jonas.tell(mira, text)
+    mira.until("document.querySelector('#news').textContent.includes('Marmalade')")
+    device = act(mira, """(await import("/elements/dialogs.js")).toast("Marmalade");
+        return home.account.device""")
+    act(other, "await home.client.removeDevice(...value)", [device, PASSWORD])
+    mira.see("h1", "This browser was logged out")
+    for pause in 0, 2000:
+        mira.page.wait_for_timeout(pause)
+        assert "Marmalade" not in mira.page.content()
+    same(mira.page.title(), "Roost")
 
 
 def test_only_the_code_confirms_a_code_and_it_leads_back_from_the_login(world):

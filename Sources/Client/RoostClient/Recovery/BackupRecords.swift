@@ -103,12 +103,22 @@ package struct BackupRecords {
     // MARK: Restoring
 
     /// Adds the records but not the deletions, and returns the number of new messages.
-    func takeOver(_ records: [Record]) throws -> Int {
+    package func takeOver(_ records: [Record], undeleting: Bool) throws -> Int {
         let sql: String = "SELECT count(text) FROM message"
         let before: Int64 = try history.numbers(sql).first ?? 0
-        for record in records where record.chat != nil { try restore(record) }
+        for record in records where record.chat != nil {
+            if undeleting, let hash = record.id { try forgetDeletion(of: hash) }
+            try restore(record)
+        }
         let after: Int64 = try history.numbers(sql).first ?? 0
         return Int(after - before)
+    }
+
+    /// A thief can erase a conversation and delete own messages. The line of another author's deletion stays.
+    private func forgetDeletion(of hash: Data) throws {
+        let sql: String = "SELECT 1 FROM message WHERE hash = ? AND (author <> ? OR body IS NOT ?)"
+        let deleted: Data = try History.json(Message.Body.deleted)
+        if try history.rows(sql, [hash, history.user, deleted]).isEmpty { try note(had: hash) }
     }
 
     /// Adds a record, unless it is here or was deleted for everyone. It causes no event.

@@ -60,7 +60,8 @@ public struct BackupSelection: Sendable {
     /// Whether the rest of a damaged backup is read. Otherwise ``RoostClient/Failure/backupDamaged`` is thrown.
     public var skipsDamage: Bool
     /// Whether a take-over also reads the overwritten versions of each backup, as after a thief has emptied one. It
-    /// then obeys no deletion in a backup, and the oldest text of a message counts.
+    /// then obeys no deletion in a backup, and the oldest text of a message counts. Erased conversations and the
+    /// account's own deleted messages come back on this device.
     public var readsEarlierVersions: Bool = false
 
     /// Creates a selection.

@@ -16,7 +16,7 @@ extension RoostClient {
         let opened: OpenedBackups = try await OpenedBackups(of: self, code: code, selection, retired: true)
         var added: Int = 0
         try step { step in
-            added = try BackupRecords(step.history).takeOver(opened.records)
+            added = try BackupRecords(step.history).takeOver(opened.records, undeleting: selection.readsEarlierVersions)
             for conversation in try step.history.conversations() { step.history.emit(.conversation(conversation)) }
         }
         return opened.summary(messages: added)

@@ -30,6 +30,7 @@ const nearEndPx = 60;
 const namedMax = 20;
 /** Screen readers get one sentence in this time. */
 const newsPauseMs = 2000;
+const newsLifetimeMs = 20_000;
 
 /** One conversation. */
 export class Room extends Pane {
@@ -360,11 +361,14 @@ export class Room extends Pane {
             `${this.home.titleOf(entry.author)}: ${preview(this.home, entry)}`;
         this.#news.push(...entries.map(sentence));
         const tell = () => {
-            if (this.#news.length === 0) return;
+            if (this.#news.length === 0 || this.isGone) return;
             const [first, ...others] = this.#news;
             const sum = tCount(this.#news.length, "{count} new message in {title}", "{count} new messages in {title}",
                 { title: this.home.titleOf(this.name) });
-            /** @type {HTMLElement} */ (document.querySelector("#news")).textContent = others.length > 0 ? sum : first;
+            const line = make("span", {}, others.length > 0 ? sum : first);
+            document.querySelector("#news")?.replaceChildren(line);
+            // The message may disappear, or be deleted.
+            setTimeout(() => line.remove(), newsLifetimeMs);
             this.#news = [];
             this.#newsAtMs = Date.now();
         };

@@ -37,7 +37,7 @@ const texts = {
     },
     reset: {
         title: t("Choose a new password"), intro: youAreAt, name: "",
-        password: t("8 characters or more. Devices that are logged in stay so."), deed: t("Set the password"),
+        password: t("8 characters or more."), deed: t("Set the password"),
     },
     recover: {
         title: t("Recover your account"), intro: youAreAt, name: "", password: t("8 characters or more."),

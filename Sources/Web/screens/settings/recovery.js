@@ -76,9 +76,11 @@ const save = (home, reload) =>
  * @param {Home} home
  * @param {Backup[]} all
  * @param {() => void} reload
+ * @param {boolean} [isAfterTheft] No backup is taken over then, because it may be the thief's.
  */
-export async function showNewCode(home, all, reload) {
-    const backups = new BackupChoice(all.filter(({ isRemoved }) => isRemoved));
+export async function showNewCode(home, all, reload, isAfterTheft) {
+    const lost = all.filter(({ isRemoved }) => isRemoved);
+    const backups = new BackupChoice(isAfterTheft ? [] : lost);
     const code = await createCode();
     const shown = code.replace(/.{4}(?=.)/g, "$& ");
     const status = make("p", { class: "hint", role: "status" });
@@ -98,7 +100,7 @@ export async function showNewCode(home, all, reload) {
                 t("Your old code stops working. Confirm the new one on your other devices, so that they save "
                     + "their chats again.")),
             drawWaiting(all.filter(({ device, isRemoved }) => !isRemoved && device !== home.account.device)),
-            ...backups.content,
+            ...backups.content, isAfterTheft && drawDeletion(lost),
             make("label", { class: "row" }, make("input", { type: "checkbox", id: "kept", required: true }),
                 make("span", {}, t("I have written it down or saved it"))),
         ],

@@ -7,8 +7,8 @@ import { go } from "../../wording/route.js";
 import { deviceTitle, explain } from "../../wording/words.js";
 import { stored } from "../home/watch.js";
 import { askPassword, changePassword, signOnOf } from "../login/proof.js";
-import { BackupChoice, backupsIfKnown } from "../settings/backup-choice.js";
-import { choosePassword } from "../settings/code-proof.js";
+import { backupsIfKnown, drawDeletion } from "../settings/backup-choice.js";
+import { choosePassword, isCodeProtected } from "../settings/code-proof.js";
 import { askForOldChats } from "../settings/old-chats.js";
 import { showNewCode } from "../settings/recovery.js";
 import { askOperator } from "./locked-out.js";
@@ -55,6 +55,14 @@ export async function theftPage(home, reload) {
     });
     const [first, second, third] =
         [t("1. Set a new password"), t("2. Log out all other devices"), t("3. Make a new recovery code")];
+    const renewal = isCodeProtected(passwordMark)
+        ? section(third, [step("key", t("I have a recovery code"), () => choosePassword(home, reload, true))],
+            t("First set the password again, with your present code. Without it, wait three days or ask for your "
+                + "account back."))
+        : section(third,
+            [step("key", code ? t("Replace the code") : t("Make a code"),
+                async () => showNewCode(home, await backupsIfKnown(home), reload, true))],
+            code && t("Whoever has the present code can take your account again."));
     return [
         signOn.connected && make("div", { class: "set" }, make("p", { class: "hint no" },
             t("Secure your login at {provider} too. Roost cannot check that.", { provider: signOn.label }))),
@@ -65,10 +73,7 @@ export async function theftPage(home, reload) {
         ]),
         others.length === 0 ? finished(second, t("Only this browser is logged in.")) : section(second,
             [step("leave", t("Log out my other devices"), () => logOutOthers(home, reload))], titles.join(" · ")),
-        isCodeOwn ? finished(third, t("Your new code has replaced all earlier ones.")) : section(third,
-            [step("key", code ? t("Replace the code") : t("Make a code"),
-                async () => showNewCode(home, await backupsIfKnown(home), reload))],
-            code && t("Whoever has the present code can take your account again.")),
+        isCodeOwn ? finished(third, t("Your new code has replaced all earlier ones.")) : renewal,
         drawChecklist(home),
         section("", [step("users", t("Ask for your account back"), () => askOperator(home.user))],
             t("If a step is refused, or somebody keeps getting in.")),
@@ -92,12 +97,11 @@ const drawChecklist = (home) => section(t("4. Check what was changed"), [
 /** @param {Home} home @param {() => Promise<unknown>} reload */
 async function logOutOthers(home, reload) {
     const all = await backupsIfKnown(home);
-    const backups = new BackupChoice(all.filter((one) => one.device !== home.account.device && one.needsOldCode));
+    const lost = all.filter((one) => one.device !== home.account.device && one.needsOldCode);
     await askPassword(home.api, {
-        title: t("Log out my other devices"), deed: t("Log them out"), more: backups.content,
+        title: t("Log out my other devices"), deed: t("Log them out"), more: [drawDeletion(lost)],
         text: t("A thief can give a device any name, so all of them go. You can add your own again afterwards."),
         act: async (password) => {
-            await backups.takeOver(home);
             const { others } = await accessTo(home);
             for (const device of others) {
                 await home.client.removeDevice(device, password).catch((error) => {
