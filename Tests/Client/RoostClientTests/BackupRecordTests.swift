@@ -62,7 +62,7 @@ struct BackupRecordTests {
         }
         #expect(counts == [0, 2, 0])
         let bodies: [RoostClient.Message.Body] = try history.messages().map(\.body)
-        #expect(bodies == [.deleted, .text("own")])
+        #expect(bodies == [.deleted, .erased, .text("erased"), .text("own")])
     }
 
     @Test func `an erasure for both reaches other backups`() throws {
