@@ -3,8 +3,9 @@ import RoostMessages
 import RoostServerCore
 
 extension ShardMachine {
-    /// The mailboxes of a slot in which messages wait, the fullest first. It loads no account.
-    public func fullestMailboxes(in slot: Slot) -> [MailboxSize] {
+    /// The mailboxes of a slot in which messages wait, the fullest first. It loads no account. It is `mutating` for the
+    /// same reason as ``nextDeadline``.
+    public mutating func fullestMailboxes(in slot: Slot) -> [MailboxSize] {
         replica.mailboxSizes(in: slot).sorted { $0.messages > $1.messages }
     }
 
