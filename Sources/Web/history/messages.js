@@ -186,7 +186,7 @@ export class Messages {
             || (one.tick < ticks.sent && one.received) || --unseen === 0);
         if (!last || last.event?.event === "readerLeft") return;
         // Further up, any own message that not all have read counts.
-        if (unseen === 0 && (await this.#store.chat(chat)).ticking?.length === 0) return;
+        if (unseen === 0 && !(await this.#store.chat(chat)).ticking?.length) return;
         await this.#store.append({
             chat, author: gone[0], atMs, type: "event", text: "", event: { event: "readerLeft" },
         });

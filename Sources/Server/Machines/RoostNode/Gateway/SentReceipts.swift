@@ -37,7 +37,7 @@ struct SentReceipts: Sendable {
 
     /// How many receipts one step visits.
     private static let portion = 256
-    /// How many of the latest may outlast their generation. Each takes a hash, all in one step.
+    /// How many may outlast their generation, those that have waited longest first. Each takes a hash, in one step.
     private static let keptMax: Int = 8192
     /// How long a generation lasts. A broken link is noticed well before that.
     static let generation = TimeSpan.seconds(15)
@@ -83,7 +83,7 @@ struct SentReceipts: Sendable {
         var kept: OrderedDictionary<Name, ReplicaRequest.Kind> = [:]
         if keepsAny {
             forgotten += max(older.count - SentReceipts.keptMax, 0)
-            for (name, kind) in older.elements.suffix(SentReceipts.keptMax)
+            for (name, kind) in older.elements.prefix(SentReceipts.keptMax)
             where current[name] == nil && isKept(name.mailbox) { kept[name] = kind }
         }
         turn(keeping: kept)
