@@ -286,6 +286,9 @@ export function agreeToPerson(state, user) {
     }
     if (!newIdentity) return state.people.change(user, { mismatch: undefined, chainsDiffer: false });
     setLatest(state, user, newIdentity);
+    for (const chat of chatsWith(state, user)) {
+        if (chat !== user) state.updates.push({ type: "identityAccepted", chat, reader: user });
+    }
     return forgetIdentity(state, user);
 }
 

@@ -52,8 +52,7 @@ export async function sealForGroup(state, draft) {
         || (!state.contacts.get(user) && !isFresh(state, user)));
     needKeys(state, ...outdated);
     if (outdated.length > 0) return undefined;
-    const isLeftOut = (/** @type {string} */ user) => isSilent(user) || state.people.get(user)?.hasGoneBack;
-    const listed = state.readers(...trusted.filter((user) => !isLeftOut(user)));
+    const listed = state.readers(...present.filter((user) => !state.people.get(user)?.hasGoneBack));
     if (only && only.length > slotsOfBody(state)) {
         // The draft is from a connection to a node that divides messages.
         state.drafts.delete(draft.id);
@@ -83,7 +82,7 @@ export async function sealForGroup(state, draft) {
 
     const sealed = await sealGroupMessage({ own, chain, members, senderKey, content: draft.json, random, ...admitted });
     state.groups.change(to, { ownKey: sealed.senderKey });
-    return { ...sealed, readers: trusted, leftOut: trusted.filter(isLeftOut), other: members.version };
+    return { ...sealed, readers: trusted, leftOut: trusted.filter(isSilent), other: members.version };
 }
 
 /** @param {State} state @param {string} group @param {Reader[]} readers */

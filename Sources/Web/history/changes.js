@@ -24,6 +24,7 @@ import { isBarred } from "./writers.js";
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
  *     { type: "doubt", chat: string, atMs: number } | { type: "beyondRepair", chat: string } |
  *     { type: "restored", chat: string, lostMs: number[] } | import("../session/readers.js").Answer |
+ *     { type: "identityAccepted", chat: string, reader: string } |
  *     { type: "started" } | { type: "keepPlace", place: Place, about?: string } |
  *     { type: "read", read: any } | { type: "withdrawn", id: number } |
  *     { type: "done" | "mayBeLost", key: number }} Update
@@ -69,6 +70,7 @@ export class Changes {
                 await this.own.takeReceipt(update.receipt);
                 return this.marks.takeReceipt(update.receipt);
             case "beyondRepair": return this.marks.giveUpUndelivered(update.chat);
+            case "identityAccepted": return this.marks.takeNewIdentity(update.chat, update.reader);
             case "groupReceipt": return this.marks.takeGroupReceipt(update.receipt);
             case "report": return this.marks.takeReport(update);
             case "mayBeLost": return this.own.markRestored(update.key);

@@ -92,24 +92,10 @@ scenario("going back: a group leaves the former holder out", async () => {
     await tell(alice, group, "secret", bob);
     const holders = alice.device.state.groups.get(group)?.ownKey?.holders;
     same(holders, [`${bob.name} ${bob.account.device}`]);
-}, { hasFaults: true });
-
-scenario("going back: a group's message follows the agreement, if the device has kept that identity", async () => {
-    const [alice, erin] = await signUp("alice", "erin");
-    const { group } = await alice.commands.createGroup("hens", [erin.name]);
-    await tell(alice, group, "to all", erin);
-    await rest(alice, erin);
-    await erin.close();
-    const { people, copies } = alice.device.state;
-    people.change(erin.name, { hasGoneBack: true });
-    alice.say(group, "secret");
-    const isLeftOut = () => copies.all.some(({ leftOut }) => leftOut?.includes(erin.name));
-    await until("erin is left out", isLeftOut);
     await alice.commands.agree(erin.name);
-    await until("the copy has left", () => !isLeftOut() && alice.isIdle);
-    await alice.close();
-    await erin.start();
-    await until("erin has it", () => erin.got("text").some(({ content }) => content.text === "secret"));
+    const accepted = () => alice.updates.filter(({ type }) => type === "identityAccepted");
+    await until("the history is told", () => accepted().length > 0);
+    same(accepted(), [{ type: "identityAccepted", chat: group, reader: erin.name }]);
 }, { hasFaults: true });
 
 scenario("going back: a new identity after a restore does not wait, also with no message in between", async () => {

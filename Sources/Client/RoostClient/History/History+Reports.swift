@@ -71,19 +71,23 @@ extension History {
     /// Shows a new identity in each conversation with its person. What they could not open so far is lost.
     package func receiveNewIdentity(of person: String, groups: [String], mayWrite: Bool) throws {
         for conversation in try existingConversation(with: person) + groups {
-            try run(
-                """
-                INSERT OR REPLACE INTO identity SELECT ?1, ?2, coalesce(max(id), 0) FROM (
-                    SELECT id FROM message WHERE conversation = ?1 AND status > 0
-                    UNION ALL SELECT id FROM vanished WHERE conversation = ?1)
-                """, [conversation, person])
             try addLine(.unknown, note: .newIdentity, in: conversation, by: person)
-            try settle(
-                where: "+conversation = ?1 AND hash IN (SELECT hash FROM report WHERE reader = ?2)",
-                [conversation, person])
+            try endRepairs(for: person, in: conversation)
         }
         if mayWrite { try tellLifetime(to: person) }
         for group in groups { try tellLifetime(inGroup: group, hasAddedPeople: false) }
+    }
+
+    /// A new identity gets no copies of what was sent so far.
+    func endRepairs(for person: String, in conversation: String) throws {
+        try run(
+            """
+            INSERT OR REPLACE INTO identity SELECT ?1, ?2, coalesce(max(id), 0) FROM (
+                SELECT id FROM message WHERE conversation = ?1 AND status > 0
+                UNION ALL SELECT id FROM vanished WHERE conversation = ?1)
+            """, [conversation, person])
+        try settle(
+            where: "+conversation = ?1 AND hash IN (SELECT hash FROM report WHERE reader = ?2)", [conversation, person])
     }
 
     func receiveReplacedDevices(of person: String, groups: [String]) throws {

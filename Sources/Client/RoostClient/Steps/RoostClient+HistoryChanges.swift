@@ -18,6 +18,8 @@ extension RoostClient {
         case .notSentAgain(let hash): try Restores(history).giveUp(hash)
         case .unplaced(let hash): try Resends(history).unplace(hash)
         case .beyondRepair(let reader): try PastBlocks(history).giveUpUndelivered(to: reader.text)
+        case .identityAccepted(let other, let groups):
+            for group in groups { try history.endRepairs(for: other.text, in: group.text) }
         case .echo(let hash, let place):
             try history.echoed(hash, Arrival(place, reader: user))
             // A group's message is read when all members have seen it, including its author.

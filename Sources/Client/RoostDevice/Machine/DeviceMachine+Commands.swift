@@ -82,13 +82,20 @@ extension DeviceMachine {
 
     /// The person has compared the safety numbers, or takes that back.
     public mutating func verify(_ user: UserName, isVerified: Bool = true) {
+        if isVerified { noteAgreement(to: user) }
         perform(encryption.verify(user, isVerified: isVerified))
+    }
+
+    private mutating func noteAgreement(to user: UserName) {
+        guard encryption.awaitsIdentity(of: user) else { return }
+        step.history.append(.identityAccepted(user, groups: encryption.groups(with: user)))
     }
 
     /// The person wants to write in spite of the notice `newIdentity`, `chainsDiffer` or `membersUnconfirmed`.
     public mutating func agree(to address: Address, now: Time) {
         advance(to: now)
         if let user = address.user {
+            noteAgreement(to: user)
             perform(encryption.agree(to: user, now: wall, random: &random))
         } else {
             perform(encryption.agree(toMembersOf: address, now: wall, random: &random))

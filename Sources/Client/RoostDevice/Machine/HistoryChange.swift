@@ -17,6 +17,8 @@ public enum HistoryChange: Equatable, Sendable {
     case unplaced(MessageID)
     /// A blocked person has lost their devices. They can neither report nor ask for the messages with one tick.
     case beyondRepair(UserName)
+    /// The person has agreed to an identity that these groups have left out so far.
+    case identityAccepted(UserName, groups: [Address])
     /// A message of this device has come back, from a group or as a note to oneself. This can precede `sent`.
     case echo(MessageID, Incoming.Place)
     /// The ticks of a stream of this account, from this device or another. They only rise. They can precede `sent` and

@@ -65,6 +65,9 @@ extension EncryptedSession {
     /// Whether messages to somebody wait until the person agrees.
     public func isBlocked(_ user: UserName) -> Bool { people[user]?.isBlocked == true || hasNewHolder(user) }
 
+    /// Whether a new identity waits for the person.
+    public func awaitsIdentity(of user: UserName) -> Bool { people[user]?.hasNewIdentity == true }
+
     /// The hash of the identity or the chain that ``agree(to:now:random:)`` would take.
     public func waitingKeys(of user: UserName) -> [UInt8]? {
         people[user]?.newIdentity ?? people[user]?.forks.offered?.head

@@ -150,7 +150,7 @@ import Testing
         try expectWaitUntilAgreed(on: tablet)
     }
 
-    @Test func `a group leaves the former holder out, also of repairs, until the person agrees`() throws {
+    @Test func `a group leaves the former holder out, also of repairs`() throws {
         let tablet: Device = try server.link(by: alice)
         try server.createGroup(by: alice)
         try server.edit(.add([Address(erin)]), by: alice, try server.signature(of: alice, adding: former))
@@ -165,9 +165,6 @@ import Testing
         for device in [tablet, alice] { try server.send(secret, from: device, to: server.address) }
         try server.wait(seconds: 15)
         #expect(!former.shown.contains(secret) && alice.shown.contains(secret) && tablet.shown.contains(secret))
-        try server.pass(to: tablet) { $0.agree(to: erin, now: $1, random: &$2) }
-        try server.wait(seconds: 15)
-        #expect(former.shown == [.text("to all"), secret])
     }
 
     @Test(arguments: [false, true])

@@ -23,8 +23,7 @@ struct MemberKeys {
 
     /// The members of whom a device may be unable to open a draft that leaves now.
     func leftOut(of draft: Draft, in list: MemberList) -> [UserName] {
-        let silent: Set<UserName> = Set(lacking(list.members.filter(isSilent), for: draft))
-        return list.members.filter { silent.contains($0) || people[$0]?.history.hasGoneBack == true }
+        link.unanswered.isEmpty ? [] : lacking(list.members.filter(isSilent), for: draft)
     }
 
     /// The devices that have the sender key or can get it. A member whose identity waits for the person gets none.
