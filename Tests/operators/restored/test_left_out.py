@@ -41,7 +41,7 @@ def test_the_author_can_send_again_what_a_trusted_identity_has_missed(own_networ
         alice.write(hens, "Meanwhile")
         number = alice.see(r"(#\d+) ✓ .*Meanwhile")[1]
         alice.enter("/trust dave")
-        alice.see(f"{number} ✗")
+        alice.see("not delivered to hens: Meanwhile")
         alice.enter(f"/again {number}")
         dave.has(hens, "Meanwhile")
         assert "To the first" not in dave.printed()
