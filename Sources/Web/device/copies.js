@@ -1,4 +1,5 @@
 import { isControl, readContent } from "../encryption/content.js";
+import { refuse } from "./drafts.js";
 import { day, groupOf, second } from "./state.js";
 
 // Sent messages, kept for readers who could not decrypt them.
@@ -45,17 +46,12 @@ export async function admit(state, { id, to, json, turn, seed, aheadOf }, users,
     }
     const isForAll = (aheadOf ?? [id]).map((one) => state.copies.get(one)).some((one) => {
         const readers = new Set(one?.readers.filter((user) => !one.latecomers?.includes(user)));
-        return users.every((user) => readers.has(user));
+        // A name that was released since has another holder.
+        return users.every((user) => readers.has(user)
+            && (state.people.get(user)?.releasedAtMs ?? 0) <= (one?.storedAtMs ?? 0));
     });
     if (aheadOf && isForAll) return {};
-    return fits && isForAll ? { seed } : refuseCopy(state, id);
-}
-
-/** @param {State} state @param {number} id */
-export function refuseCopy(state, id, code = "READERS_CHANGED") {
-    if (!state.drafts.get(id)?.aheadOf) state.updates.push({ type: "refused", id, code });
-    state.drafts.delete(id);
-    return undefined;
+    return fits && isForAll ? { seed } : refuse(state, id);
 }
 
 /**

@@ -4,6 +4,7 @@ import { ticks } from "../history/ticks.js";
 import { ClientSession } from "../protocol/client-session.js";
 import { checkReceipt } from "./blocks.js";
 import { forgetOldCopies, incomplete } from "./copies.js";
+import { refuse } from "./drafts.js";
 import { fetchAll, fetchGroup, fetchKeys } from "./fetching.js";
 import { beginChecks, continueChecks } from "./going-back.js";
 import { announceDevices, takeFetchedGroup } from "./groups.js";
@@ -169,9 +170,7 @@ export class Device {
                 sent(state, action.id, action.sentAtMs);
                 if (action.sentAtMs) this.#setClock(action.sentAtMs);
                 return state.updates.push(action, { type: "progress", id: action.id, fields: { tick: ticks.sent } });
-            case "refused":
-                state.drafts.delete(action.id);
-                return state.updates.push(action);
+            case "refused": return refuse(state, action.id, action.code);
             case "told": {
                 const { receipt, groupReceipt, read, error } = action.frame;
                 if (["MAILBOX_FULL", "DISK_FULL"].includes(error?.code)) state.link.full.add(error.to);

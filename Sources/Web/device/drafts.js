@@ -27,8 +27,15 @@ export function write(state, to, content, options) {
 
 /** @param {State} state @param {string} to @param {string} code */
 export function refuseDrafts(state, to, code) {
-    for (const { id } of state.drafts.all.filter((draft) => draft.to === to && !draft.posted)) {
-        state.drafts.delete(id);
-        state.updates.push({ type: "refused", id, code });
-    }
+    for (const draft of state.drafts.all) if (draft.to === to && !draft.posted) refuse(state, draft.id, code);
+}
+
+/** @param {State} state @param {number} id */
+export function refuse({ drafts, updates }, id, code = "READERS_CHANGED") {
+    const draft = drafts.get(id);
+    drafts.delete(id);
+    if (draft?.aheadOf) return undefined;
+    updates.push({ type: "refused", id, code });
+    if (draft?.turn === "again") updates.push({ type: "notSentAgain", id, chat: draft.to });
+    return undefined;
 }

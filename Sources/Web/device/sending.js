@@ -4,8 +4,8 @@ import { isControl, lifetimeOf, readContent } from "../encryption/content.js";
 import { isRenewalDue } from "../encryption/sessions.js";
 import { compareChains } from "../encryption/views.js";
 import { ticks } from "../history/ticks.js";
-import { admit, keepCopy, refuseCopy } from "./copies.js";
-import { write } from "./drafts.js";
+import { admit, keepCopy } from "./copies.js";
+import { refuse, write } from "./drafts.js";
 import { fetchKeys, isFresh, needKeys } from "./fetching.js";
 import { isUnchecked, meet } from "./going-back.js";
 import { awaitEcho } from "./reports.js";
@@ -68,7 +68,7 @@ export async function sealDrafts(state, isPaused, post) {
     const waiting = new Set();
     for (const draft of drafts) {
         if (hasNewHolder(state.people.get(draft.to)) && continuesMessage(readContent(draft.json))) {
-            refuseCopy(state, draft.id, draft.turn === "again" ? undefined : "NEW_HOLDER");
+            refuse(state, draft.id, draft.turn === "again" ? undefined : "NEW_HOLDER");
             continue;
         }
         if (isPaused(draft.to)) {
@@ -115,7 +115,7 @@ async function sealForPerson(state, draft) {
     const { link, user } = state;
     const isHeld = !draft.only && hasNewHolder(state.people.get(to));
     // The person's agreement to another identity would not let a copy go.
-    if (draft.turn === "again" && (isHeld || state.people.get(to)?.newIdentity)) return refuseCopy(state, id);
+    if (draft.turn === "again" && (isHeld || state.people.get(to)?.newIdentity)) return refuse(state, id);
     // The first backlog after a restore may tell of a lost identity.
     if (isHeld || state.isBlocked(to) || isUnchecked(state, user)) return undefined;
     // The backlog may delete a message. And its old view would tell readers that the chain's lost end will not come.

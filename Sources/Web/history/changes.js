@@ -24,7 +24,7 @@ import { isBarred } from "./writers.js";
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
  *     { type: "doubt", chat: string, atMs: number } | { type: "beyondRepair", chat: string } |
  *     { type: "restored", chat: string, lostMs: number[] } | import("../session/readers.js").Answer |
- *     { type: "identityAccepted", chat: string, reader: string } |
+ *     { type: "identityAccepted", chat: string, reader: string } | { type: "notSentAgain", id: number, chat: string } |
  *     { type: "started" } | { type: "keepPlace", place: Place, about?: string } |
  *     { type: "read", read: any } | { type: "withdrawn", id: number } |
  *     { type: "done" | "mayBeLost", key: number }} Update
@@ -65,6 +65,7 @@ export class Changes {
             case "progress": return this.own.progress(update.id, update.fields);
             case "sent": return this.own.sent(update.id, update.sentAtMs);
             case "refused": return this.own.refuse(update.id, update.code);
+            case "notSentAgain": return this.own.warn(update);
             case "withdrawn": return this.own.withdraw(update.id);
             case "receipt":
                 await this.own.takeReceipt(update.receipt);

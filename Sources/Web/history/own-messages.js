@@ -128,6 +128,13 @@ export class OwnMessages {
         await this.#note(before.chat, { event: "unchanged", code });
     }
 
+    /** @param {{ id: number, chat: string }} copy It stays back. If no mark shows that, a line does. */
+    async warn({ id, chat }) {
+        const { last } = await this.#store.chat(chat);
+        const event = "notSentAgain";
+        if (last && last.event?.event !== event && !(await this.#byId(id))?.loss) await this.#note(chat, { event });
+    }
+
     /** @param {import("./entry.js").Message} message */
     async written({ id, chat, content }) {
         if (id && ["edit", "deletion", "reaction", "file request"].includes(content.type)) {

@@ -135,6 +135,9 @@ function choose(state, past, sinceMs) {
         if (isDelivered && !hasFurtherDevices && formerMembers(state, copy).length === 0) continue;
         const goes = isRepeatable(content, past.lifetimes.get(to));
         if (goes) copies.unshift({ ...copy, firstAtMs, isDelivered });
+        else if (isDelivered && past.isDoubted(storedAtMs) && content.type !== "lifetime") {
+            state.updates.push({ type: "notSentAgain", id: copy.id, chat: to });
+        }
         hasLost ||= !isDelivered && past.isDoubted(storedAtMs) && (!goes || isLate(state, past, content));
     }
     return { copies, hasLost };

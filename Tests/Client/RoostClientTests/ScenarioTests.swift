@@ -97,6 +97,7 @@ private final class ScenarioDevice {
         case "again":
             try history.encrypted(try #require(drafts[rest[0]]), hash: id(rest[0]), TestHistory.key, number(rest[1]))
             if chat == TestHistory.group { try history.echoed(id(rest[0]), arrival(chat, "alice", rest[1])) }
+        case "staysBack": try Restores(history).giveUp(id(rest[0]), in: chat)
         case "copyAgain": try history.receive(.text(rest[0]), hash: id(rest[0]), arrival(chat, "alice", rest[1]))
         case "receipt" where chat == TestHistory.group:
             let positions = rest.prefix(2).map { Array(repeating: number($0), count: rest.count > 2 ? 1 : 3) }
@@ -201,6 +202,7 @@ private final class ScenarioDevice {
         case .lifetimeChanged(let seconds): return "(lifetime \(seconds))"
         case .unknown where message.note == .newIdentity: return "(new identity of \(message.author))"
         case .unknown where message.note == .readerLeft: return "(without \(message.author))"
+        case .unknown where message.note == .notSentAgain: return "(notSentAgain)"
         case .groupChanged(let change): return "(\(change.event.rawValue))"
         case .missing where message.note == .expired: return "(expired)"
         default: return "(\(message.body))"

@@ -9,6 +9,9 @@ import re
 import pytest
 
 from harness import build
+from harness.follower import Follower
+from operators.restoring.case import admin
+from released.requesting import data_of
 from released.samples.stage import PASSWORD
 from released.samples.terminal import Terminal
 
@@ -54,6 +57,36 @@ def restore(service):
     service.start(1)
     service.operate("restore", service.folder / "backup", "--expect", 1, "--slots", 8)
     service.wait_until_ready()
+
+
+def test_the_author_hears_of_copies_that_a_later_member_keeps_back(service):
+    ada, bob, laptop = meet(service)
+    carol = Terminal(service, "carol", "--register", "--password", PASSWORD, "--node", service.nodes[0].url)
+    carol.see("connected to")
+    ada.enter("/group hens bob", "/link", "/link off")
+    hens = ada.see(r"/join (\S+) ")[1]
+    laptop.leave()
+    node = service.nodes[0]
+    follower = Follower([service.roost, "backup", service.folder / "backup", "--data", data_of(node)])
+    try:
+        follower.wait_until_saved(lambda: admin(node, "overview"))
+        for text in "Early-1", "Early-2":
+            write(ada, hens, text, bob)
+            ada.has(hens, text, "✓✓")
+        ada.enter("/add carol")
+        for terminal in ada, carol:
+            terminal.see("ada added carol")
+        ada.leave()
+        follower.wait_until_saved(lambda: admin(node, "overview"))
+    finally:
+        follower.stop()
+    restore(service)
+    ada = Terminal(service, "ada")
+    ada.see("could not be sent again")
+    write(ada, hens, "Later", bob, carol)
+    ada.has(hens, "Early-2", "✓✓")
+    assert "".join(ada.history(hens)).count("could not be sent again") == 1
+    assert "Early" not in carol.printed()
 
 
 @pytest.mark.parametrize("is_removed_first", [False, True])

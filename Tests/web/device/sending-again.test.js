@@ -28,6 +28,9 @@ async function restore(person, entries = [], time = { backupAtMs: 1, restoredAtM
     await rest(await person.start());
 }
 
+/** @param {import("../person.js").Person} person */
+const stayedBack = ({ updates }) => updates.filter(({ type }) => type === "notSentAgain").map(({ chat }) => chat);
+
 scenario("sending again: a message keeps its id, and no later member or identity gets it", async () => {
     const [alice, bob, carol] = await signUp("alice", "bob", "carol");
     const { group } = await alice.commands.createGroup("hens", [bob.name]);
@@ -52,7 +55,19 @@ scenario("sending again: a message keeps its id, and no later member or identity
     same(next.texts, ["later", "last"]);
     same(next.got("second turn"), []);
     same(alice.updates.filter(({ code }) => code === "READERS_CHANGED").length, 2);
+    same(stayedBack(alice).sort(), [carol.name, group]);
 }, { hasFaults: true });
+
+scenario("sending again: a member whose name was released since is a later one", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    const { group } = await alice.commands.createGroup("hens", [bob.name]);
+    await tell(alice, group, "early", bob);
+    await rest(alice);
+    await alice.connection.ask(async ({ state }) => state.people.change(bob.name, { releasedAtMs: state.nowMs + day }));
+    await restore(alice);
+    await tell(alice, group, "later", bob);
+    same([bob.texts, stayedBack(alice)], [["early", "later"], [group]]);
+});
 
 scenario("sending again: not to a member who joined before the message was confirmed", async () => {
     const [alice, bob, carol] = await signUp("alice", "bob", "carol");

@@ -85,6 +85,7 @@ class ScenarioDevice {
                         ? [{ type: "returned", place: { chat, origin, received: origin, atMs: this.nowMs } }] : []),
                 ];
             }
+            case "staysBack": return [{ type: "notSentAgain", id: numberOf(a), chat }];
             case "copyAgain": {
                 const [arrived, { message }] = this.arrival(chat, user, `m${b}`, { type: "text", text: a });
                 return [arrived, { type: "message", message: { ...message, message: idOf(a) } }];

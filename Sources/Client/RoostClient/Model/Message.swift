@@ -64,6 +64,8 @@ extension RoostClient {
             public static let groupRestored: Note = Note(rawValue: "groupRestored")
             /// The author is no longer a member. Former members may lack own messages. The body is `unknown`.
             public static let readerLeft: Note = Note(rawValue: "readerLeft")
+            /// After a restore, devices that were away may lack own messages or changes. The body is `unknown`.
+            public static let notSentAgain: Note = Note(rawValue: "notSentAgain")
             /// The author has a message of this account that the recovered backup lacked. The body is `unknown`.
             public static let backupOlder = Note(rawValue: "backupOlder")
             /// An own edit, deletion, reaction or vote has not reached all readers. The body is `unknown`.
@@ -155,6 +157,9 @@ private func sentence(of note: RoostClient.Message.Note?, about author: String) 
     case .groupRestored:
         "a restore of the server may have brought removed people back: check the members before you write"
     case .readerLeft: "\(author) is no longer in the group. Former members may lack your earlier messages"
+    case .notSentAgain:
+        "after a restore of the server, some of your messages or changes could not be sent again. "
+            + "Devices that were away may lack them"
     case .backupOlder:
         "the backup is older than your last message to \(author): the server has given you an older one, "
             + "or the lost device had not saved yet"

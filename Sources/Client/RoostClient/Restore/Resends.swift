@@ -54,6 +54,8 @@ struct Resends {
                 choice.messages.insert(message.id)
                 choice.entries[message.to, default: []].append(
                     SecondTurn.Entry(id: message.id, sentAtMs: UInt64(clamping: firstTime), isDelivered: isDelivered))
+            } else if isDelivered, doubted.contains(time), message.content.body == .erased {
+                try warn(of: message.id, in: message.to.text)
             }
             if !isDelivered, doubted.contains(time), try !isRepeatable || isLate(message.content, doubted) {
                 choice.hasLost = true
@@ -138,6 +140,16 @@ struct Resends {
             [Resends.failed, try Resends.storedLoss, Resends.loss.description, id])
         try history.report(id, as: RoostClient.Event.tick)
         return true
+    }
+
+    /// A copy stays back. If no mark shows that, a line does. A chat that the person has emptied must not come back.
+    func warn(of hash: MessageID, in conversation: String) throws {
+        let status: Int? = try row(hash).flatMap { $0["status"] as Int? }
+        let sql: String = "SELECT note FROM message WHERE conversation = ? ORDER BY id DESC LIMIT 1"
+        guard status != Resends.failed, let last = try history.rows(sql, [conversation]).first else { return }
+        if last["note"] as String? != Message.Note.notSentAgain.rawValue {
+            try history.addLine(.unknown, note: .notSentAgain, in: conversation, by: conversation)
+        }
     }
 
     /// The column `loss` of a marked message. A receipt ends the mark.

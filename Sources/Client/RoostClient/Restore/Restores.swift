@@ -6,7 +6,7 @@ import RoostEncryption
 import RoostFrames
 
 /// The restores and rewinds that this device knows of, and whether the person must hear of one.
-struct Restores {
+package struct Restores {
     private struct Known: Codable {
         let start: Int64
         let end: Int64
@@ -33,7 +33,7 @@ struct Restores {
 
     private let history: History
 
-    init(_ history: History) { self.history = history }
+    package init(_ history: History) { self.history = history }
 
     /// The lost time of this account's home. Its nodes know nothing of it.
     var lostTime: ClosedRange<Int64>? {
@@ -94,8 +94,9 @@ struct Restores {
     }
 
     /// The machine has given up sending a message again.
-    func giveUp(_ hash: MessageID) throws {
+    package func giveUp(_ hash: MessageID, in conversation: String) throws {
         for time in try known.compactMap(\.doubted) { try Resends(history).mark(hash, within: time) }
+        try Resends(history).warn(of: hash, in: conversation)
     }
 
     /// Returns whether something may be lost for good.

@@ -15,7 +15,7 @@ extension RoostClient {
         case .encrypted(let draft, let hash, let key, let number): try history.encrypted(draft, hash: hash, key, number)
         case .sent(let draft, let hash, let time): try history.sent(draft, hash: hash, at: time)
         case .refused(let draft, _, let text): try history.refused(draft, reason: text)
-        case .notSentAgain(let hash): try Restores(history).giveUp(hash)
+        case .notSentAgain(let hash, let to): try Restores(history).giveUp(hash, in: to.text)
         case .unplaced(let hash): try Resends(history).unplace(hash)
         case .beyondRepair(let reader): try PastBlocks(history).giveUpUndelivered(to: reader.text)
         case .identityAccepted(let other, let groups):

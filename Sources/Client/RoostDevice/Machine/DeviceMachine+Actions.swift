@@ -39,7 +39,7 @@ extension DeviceMachine {
             switch action {
             case .post(let post): number(post)
             case .completedLocally(let draft, let id): step.history.append(.sent(draft, id, at: nil))
-            case .notSentAgain(let id): step.history.append(.notSentAgain(id))
+            case .notSentAgain(let id, let to): step.history.append(.notSentAgain(id, to))
             case .unplaced(let id): step.history.append(.unplaced(id))
             case .undeliverable(let draft, let to) where to.isGroup:
                 step.history.append(.refused(draft, .notAMember, text: "you are not in this group"))

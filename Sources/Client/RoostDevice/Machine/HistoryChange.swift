@@ -12,7 +12,7 @@ public enum HistoryChange: Equatable, Sendable {
     /// A draft will never be sent.
     case refused(DraftID, ErrorCode, text: String)
     /// A message that a restore may have lost cannot be sent again.
-    case notSentAgain(MessageID)
+    case notSentAgain(MessageID, Address)
     /// A message that is sent again has not taken its new place, so receipts for that place do not count.
     case unplaced(MessageID)
     /// A blocked person has lost their devices. They can neither report nor ask for the messages with one tick.

@@ -11,7 +11,7 @@ extension EncryptedSession {
         /// Nothing has to be sent: this is a note to oneself, and there is no other device.
         case completedLocally(DraftID, MessageID)
         /// A message cannot be sent again, because its readers have changed.
-        case notSentAgain(MessageID)
+        case notSentAgain(MessageID, Address)
         /// A message that is sent again has not taken its number. Another one may get it.
         case unplaced(MessageID)
         /// A draft will never be sent: its recipient does not exist, or this person is not in the group.

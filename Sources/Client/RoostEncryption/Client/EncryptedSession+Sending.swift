@@ -184,7 +184,7 @@ extension EncryptedSession {
     mutating func refuse(_ draft: Draft) {
         guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return }
         drop(index)
-        if let copy = copies.copy(for: draft) { return output.transaction.append(.notSentAgain(copy.message)) }
+        if let copy = copies.copy(for: draft) { return output.transaction.append(.notSentAgain(copy.message, copy.to)) }
         if draft.isComposed, !draft.isAhead { output.transaction.append(.undeliverable(draft.id, to: draft.to)) }
     }
 

@@ -30,8 +30,14 @@ struct SentCopy: Equatable, Sendable {
     /// Release 0.7 kept none.
     var source: Source?
 
-    func wasWritten(to users: [UserName]) -> Bool {
-        Set(users).isSubset(of: Set(readers).subtracting(source?.latecomers ?? []).map(\.user))
+    /// A name that was released since has another holder, even while its identity waits for the person.
+    func wasWritten(to users: [UserName], _ people: [UserName: PersonState]) -> Bool {
+        guard let source else { return false }
+        let names: Set<UserName> = Set(Set(readers).subtracting(source.latecomers).map(\.user))
+        return users.allSatisfy { (user: UserName) -> Bool in
+            let releasedAt: WallTime = people[user]?.holder.releasedAt ?? 0
+            return names.contains(user) && releasedAt <= source.storedAt
+        }
     }
 
     /// Those to whom it was written, and who are no longer in its group.
@@ -254,11 +260,13 @@ struct SentCopies: Equatable, Sendable {
     }
 
     /// A copy leaves only under its id, and only if all who would get it were meant to.
-    func allow(_ draft: Draft, with seed: PayloadSeed?, for users: [UserName]) -> Bool {
+    func allow(
+        _ draft: Draft, with seed: PayloadSeed?, for users: [UserName], people: [UserName: PersonState] = [:]
+    ) -> Bool {
         guard draft.turn == .again else { return true }
-        guard draft.isAhead else { return seed != nil && copy(for: draft)?.wasWritten(to: users) == true }
+        guard draft.isAhead else { return seed != nil && copy(for: draft)?.wasWritten(to: users, people) == true }
         guard case .secondTurn(let turn) = Content(draft.content.bytes) else { return false }
         let named: Set<MessageID> = Set(turn.messages.map(\.id))
-        return all.contains { named.contains($0.message) && $0.wasWritten(to: users) }
+        return all.contains { named.contains($0.message) && $0.wasWritten(to: users, people) }
     }
 }

@@ -29,6 +29,8 @@ struct ListenCommand: AsyncParsableCommand {
                             groupRestored, when it may have done so;
                             readerLeft, when former members of a group may
                             lack own messages;
+                            notSentAgain, when devices that were away may
+                            lack own messages after a restore;
                             changeLost, beside notDelivered, for an own edit,
                             deletion, reaction or vote
               id            the number of the message on this device

@@ -113,6 +113,9 @@ function eventSentence(home, { chat, author, note, event = { event: note }, atMs
                 + "write");
         case "readerLeft":
             return t("{name} is no longer in the group. Former members may lack your earlier messages", { name });
+        case "notSentAgain":
+            return t("After a restore of the server, some of your messages or changes could not be sent again. "
+                + "Devices that were away may lack them");
         case "changeLost": return t("Your edit, deletion, reaction or vote did not reach everybody");
         case "unchanged": return t("Your change was not accepted. {reason}", { reason: reasonOf(event.code) });
         default: return t("Something happened that this version of Roost does not know");

@@ -97,7 +97,24 @@ import Testing
         let carol = try server.logIn("carol")
         try add(carol)
         try restore(lost)
-        #expect(carol.shown.isEmpty && alice.actions.contains(.notSentAgain(lost)))
+        #expect(carol.shown.isEmpty && alice.actions.contains(.notSentAgain(lost, server.address)))
+    }
+
+    @Test(arguments: [false, true])
+    func `nor does one whose name was released since`(isSince: Bool) throws {
+        let lost = try lose(to: server.address)
+        let chain = try #require(server.chains[bob.user])
+        alice.lie = { [server] request in
+            guard case .fetchKeys(let user, let from) = request, user == chain.user,
+                case .keys(var answer) = server.keys(chain, from: from)
+            else { return nil }
+            answer.releasedAt = isSince ? 1_900_000_000_000 : 1
+            return .keys(answer)
+        }
+        try server.edit(.remove([Address(bob.user)]), by: alice)
+        try add(bob)
+        try restore(lost)
+        #expect(alice.actions.contains(.notSentAgain(lost, server.address)) == isSince)
     }
 
     @Test func `nor does one who joined before it was confirmed, after any number of restores`() throws {
@@ -111,7 +128,7 @@ import Testing
         for post in posts { try server.pass(to: alice) { session, now, _ in session.sent(post.id, now: now) } }
         server.confirms = true
         for _ in 0..<2 { try restore(lost) }
-        #expect(carol.shown.isEmpty && alice.actions.contains(.notSentAgain(lost)))
+        #expect(carol.shown.isEmpty && alice.actions.contains(.notSentAgain(lost, server.address)))
     }
 
     @Test(arguments: [false, true])
@@ -131,7 +148,7 @@ import Testing
         _ = try server.logIn("bob")
         server.restoredAt = 1
         try restore(lost)
-        #expect(alice.session.isBlocked(bob.user) && alice.actions.contains(.notSentAgain(lost)))
+        #expect(alice.session.isBlocked(bob.user) && alice.actions.contains(.notSentAgain(lost, Address(bob.user))))
     }
 
     @Test func `a new identity does not get it`() throws {
@@ -140,7 +157,7 @@ import Testing
         server.chains[bob.user] = nil
         let next = try server.logIn("bob")
         try restore(lost)
-        #expect(next.shown.isEmpty && alice.actions.contains(.notSentAgain(lost)))
+        #expect(next.shown.isEmpty && alice.actions.contains(.notSentAgain(lost, Address(bob.user))))
     }
 
     @Test func `the first formats of a copy with its seed and of its draft are read`() throws {

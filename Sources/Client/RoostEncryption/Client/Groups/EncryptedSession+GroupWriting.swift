@@ -113,7 +113,7 @@ extension EncryptedSession {
         let seed: PayloadSeed? = draft.keptSeed { [.same, .older].contains(list.compare($0, with: keys.ownChain)) }
         let gone: [UserName] = link.groups.untold(copies.copy(for: draft)?.formerMembers(keys) ?? [], in: draft.to)
         if !gone.isEmpty { tell(.readersLeft(draft.to, gone)) }
-        guard copies.allow(draft, with: seed, for: list.members) else {
+        guard copies.allow(draft, with: seed, for: list.members, people: people) else {
             refuse(draft)
             return true
         }
