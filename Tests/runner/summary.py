@@ -31,7 +31,8 @@ def troubles(results: Sequence[Result]) -> Iterator[str]:
         if result.failed:
             yield f"Failed: {result.place}"
             causes = re.findall(r"^(?:E +|✘ )(.+)", result.note, re.M) or result.note.splitlines()
-            yield from (f"  {line[:240]}" for line in causes[:5])
+            places = re.findall(r"^\S+\.py:\d+(?=: in test_)", result.note, re.M)
+            yield from (f"  {line[:240]}" for line in places[:1] + causes[:5])
 
 
 def left_out(collected: Sequence[Test], results: Iterable[Result], is_filtered: bool = False) -> Iterator[str]:

@@ -8,7 +8,8 @@ def test_only_direct_messages_to_the_new_holder_wait(world):
     mira, former = world.person("mira"), world.person("sam")
     mira.open_chat(former.name)
     mira.say("Hello")
-    mira.tick("Hello", "Sent", "Delivered", "Read")
+    # A linked device would not get a message that is marked as lost.
+    mira.tick("Hello", "Delivered")
     mira.go("")
     former.page.goto("about:blank")
     for verb in "delete", "release":

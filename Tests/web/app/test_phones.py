@@ -4,8 +4,12 @@ from .world import PHONE, same, until
 from .devtools import phone_and_friend
 
 IPHONE = {**PHONE, "user_agent": "Mozilla/5.0 (iPhone; CPU iPhone OS 18_7 like Mac OS X) Version/26.0 Safari/604.1"}
-# iOS stops a page without telling it.
-NO_FREEZE_EVENT = "addEventListener('freeze', (event) => event.stopImmediatePropagation(), { capture: true })"
+# iOS stops a page without telling it: here, between two transactions. A frozen Chromium could still begin one.
+NO_FREEZE_EVENT = """addEventListener("freeze", (event) => {
+    event.stopImmediatePropagation();
+    const resumed = new Promise((done) => document.addEventListener("resume", done));
+    document.querySelector(".app").home.client.interrupt(resumed);
+}, { capture: true })"""
 LOCKS = "navigator.locks.query().then(({ held }) => held.map(({ name }) => name))"
 # Each transaction that changes the history stays open until it is aborted, or until the tab wakes.
 SLOW_CHANGES = """() => {
@@ -19,13 +23,6 @@ SLOW_CHANGES = """() => {
         return begun;
     };
 }"""
-IS_DATABASE_FREE = """(name) => new Promise((done) => {
-    setTimeout(done, 3000, false);
-    indexedDB.open(name).onsuccess = ({ target: { result: database } }) => {
-        database.transaction(database.objectStoreNames, "readwrite").oncomplete = () => done(true);
-        database.close();
-    };
-})"""
 # The node's answer that a report needs comes a second late.
 SLOW_AND_UNREADABLE = """() => {
     crypto.subtle.decrypt = () => Promise.reject(new DOMException("", "OperationError"));
@@ -91,18 +88,8 @@ def test_a_push_shows_its_message_while_a_tab_is_frozen(world):
     mira.see(".msg", "Soup at eight")
     mira.tell(jonas, "I am coming")
 
-    def is_database_free():
-        return mira.in_worker(f"({IS_DATABASE_FREE})({lock!r})")
-
-    def freezes_between_transactions():
-        mira.become("active")
-        until("a free database", is_database_free)
-        mira.become("frozen")
-        return is_database_free()
-
-    # A tab that is not told cannot give up a transaction, and the push then only says that messages may be waiting.
     mira.page.evaluate(NO_FREEZE_EVENT)
-    until("the tab to freeze between two transactions", freezes_between_transactions)
+    mira.become("frozen")
     assert lock in mira.in_worker(LOCKS), "the tab has noticed that it is frozen"
     is_notified("Bring bread")
     # The tab wakes with keys that the worker has used meanwhile, and with the same message in its socket.
