@@ -13,9 +13,10 @@ struct DayComparison: Report {
         let shown: LatencyResult
         let shownInGroups: LatencyResult
         let servers: [ServerUse]
-        let awayPercent: Int
-        let generatorLateness: LatencyResult
-        let perMessage: [NodeWork.Kind: Double]
+        /// The reports of release 0.7 lack these three.
+        let awayPercent: Int?
+        let generatorLateness: LatencyResult?
+        let perMessage: [NodeWork.Kind: Double]?
     }
 
     /// One server at one rate.
@@ -29,7 +30,7 @@ struct DayComparison: Report {
         let groupP99Microseconds: Spread
         /// The share of the deliveries that never happened.
         let missedPercent: Spread
-        let generatorLateP99Microseconds: Spread
+        let generatorLateP99Microseconds: Spread?
         let perMessage: [NodeWork.Kind: Spread]
 
         init(_ server: String, rate: Int, _ runs: [Run]) {
@@ -40,8 +41,9 @@ struct DayComparison: Report {
             p99Microseconds = Spread(runs.map { Double($0.shown.percentiles.p99Microseconds) })
             groupP99Microseconds = Spread(runs.map { Double($0.shownInGroups.percentiles.p99Microseconds) })
             missedPercent = Spread(runs.map { 100 * Double($0.due - $0.counts.received) / Double(max(1, $0.due)) })
-            generatorLateP99Microseconds = Spread(runs.map { Double($0.generatorLateness.percentiles.p99Microseconds) })
-            perMessage = Dictionary(grouping: runs.flatMap(\.perMessage), by: \.key).mapValues {
+            let late: [Double] = runs.compactMap(\.generatorLateness).map { Double($0.percentiles.p99Microseconds) }
+            generatorLateP99Microseconds = late.isEmpty ? nil : Spread(late)
+            perMessage = Dictionary(grouping: runs.flatMap { $0.perMessage ?? [:] }, by: \.key).mapValues {
                 Spread($0.map(\.value))
             }
         }
@@ -71,14 +73,12 @@ struct DayComparison: Report {
             "", "messages/s", "CPU µs a delivery", "p50 ms", "p99 ms", "p99 ms in groups", "generator late, p99 ms",
             "missed",
         ]
-        let cells = rows.map { row in
-            [row.server, "\(row.rate)", decimal(row.cpuMicrosecondsPerDelivery.median, 0)]
-                + [
-                    row.p50Microseconds, row.p99Microseconds, row.groupP99Microseconds,
-                    row.generatorLateP99Microseconds,
-                ].map {
-                    decimal($0.median / 1000, 1)
-                }
+        let cells: [[String]] = rows.map { row in
+            let delays: [Spread?] = [
+                row.p50Microseconds, row.p99Microseconds, row.groupP99Microseconds, row.generatorLateP99Microseconds,
+            ]
+            let texts: [String] = delays.map { delay in delay.map { decimal($0.median / 1000, 1) } ?? "–" }
+            return [row.server, "\(row.rate)", decimal(row.cpuMicrosecondsPerDelivery.median, 0)] + texts
                 + ["\(decimal(row.missedPercent.median, 1)) %"]
         }
         let lines = [
