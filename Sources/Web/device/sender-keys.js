@@ -82,7 +82,7 @@ export async function sealForGroup(state, draft) {
 
     const sealed = await sealGroupMessage({ own, chain, members, senderKey, content: draft.json, random, ...admitted });
     state.groups.change(to, { ownKey: sealed.senderKey });
-    return { ...sealed, readers: trusted, leftOut: trusted.filter(isSilent), other: members.version };
+    return { ...sealed, readers: members.members, leftOut: trusted.filter(isSilent), other: members.version };
 }
 
 /** @param {State} state @param {string} group @param {Reader[]} readers */

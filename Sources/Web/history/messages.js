@@ -179,14 +179,15 @@ export class Messages {
     async #noteReaderLeft({ chat, atMs, event: { event, by, members } }) {
         const gone = event === "left" ? [by] : event === "removed" && members;
         if (!gone?.length || gone.includes(this.#user)) return;
+        const { ticking } = await this.#store.chat(chat);
         const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([chat, 0], [chat, Infinity]), "prev");
-        let unseen = 1000;
+        let unseen = ticking ? 1000 : Infinity;
         // The echo of a message can come before its `sent`.
         const [last] = await collect(cursor, 1, (one) => one.event?.event === "readerLeft" || one.tick === ticks.sent
             || (one.tick < ticks.sent && one.received) || --unseen === 0);
         if (!last || last.event?.event === "readerLeft") return;
         // Further up, any own message that not all have read counts.
-        if (unseen === 0 && !(await this.#store.chat(chat)).ticking?.length) return;
+        if (unseen === 0 && !ticking?.length) return;
         await this.#store.append({
             chat, author: gone[0], atMs, type: "event", text: "", event: { event: "readerLeft" },
         });

@@ -85,5 +85,6 @@ def test_a_rewind_names_a_former_member_in_spite_of_two_ticks(service):
     ada.enter("/remove cyd")
     ada.write(hens, "Without cyd")
     ada.has(hens, "Without cyd", "✓✓")
+    assert "cyd is no longer in the group" not in ada.printed()
     service.operate("losses", "declare", "--yes")
     ada.see("cyd is no longer in the group")
