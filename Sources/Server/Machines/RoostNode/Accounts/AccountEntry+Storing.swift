@@ -204,7 +204,7 @@ extension AccountEntry {
             var (from, upTo) = (run.from, run.upTo)
             if let last = fanOut.messages.last, last.number == upTo {
                 // The notice replaces the one before it, so a flood leaves only one.
-                if mailbox.streams[key]?.entry(from.previous)?.expiry == .expired { from = from.previous }
+                if mailbox.entry(key, number: from.previous)?.expiry == .expired { from = from.previous }
                 upTo = upTo.previous
                 let head = ReplicaRecord.MessageHead(
                     recipient: address, sender: fanOut.group, key: key, number: last.number, bodyHash: 0,

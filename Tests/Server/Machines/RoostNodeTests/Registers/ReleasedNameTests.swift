@@ -62,6 +62,22 @@ import Testing
         #expect(world.waiting().count == 1)
     }
 
+    @Test func `an owner that has missed the mark takes no message from the others`() throws {
+        var world = try IdleAccountTests.World(nodes: 3, evicts: false)
+        world.cluster.setCut(true, 2)
+        release(&world, mark)
+        world.cluster.setCut(false, 2)
+        world.send(1)
+        world.cluster.wallTime = mark.time + .seconds(5)
+        world.send(1)
+        _ = world.cluster.ask(.change(Address(world.bob).part(.released), .keep))
+        #expect(world.cluster.pending == [2, 2, 1])
+        world.cluster.link()
+        world.cluster.wait(milliseconds: 20_000)
+        #expect(world.cluster.pending == [2, 2, 2])
+        #expect(world.waiting() == [1, 2])
+    }
+
     @Test func `the next release drops them, also if the clock is still behind`() throws {
         var world = try IdleAccountTests.World(evicts: false)
         release(&world, mark)
