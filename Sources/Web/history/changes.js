@@ -73,7 +73,9 @@ export class Changes {
             case "beyondRepair": return this.marks.giveUpUndelivered(update.chat);
             case "identityAccepted": return this.marks.takeNewIdentity(update.chat, update.reader);
             case "groupReceipt": return this.marks.takeGroupReceipt(update.receipt);
-            case "report": return this.marks.takeReport(update);
+            case "report":
+                await this.own.takeReport(update);
+                return this.marks.takeReport(update);
             case "mayBeLost": return this.own.markRestored(update.key);
             case "doubt": return this.marks.doubt(update);
             case "account": return this.marks.takeAccount(update);
@@ -120,7 +122,7 @@ export class Changes {
 
     /** @param {IDBValidKey} key Of a record in `payloads` whose time is over. @param {number} nowMs */
     async expireRecord(key, nowMs) {
-        if (Array.isArray(key) && key[0] === "reports") await this.marks.endReports(`${key[1]}`, nowMs);
+        if (Array.isArray(key) && key[0] === "reports") await this.marks.endReports(`${key[1]}`, nowMs, this.own);
         else this.#payloads.delete(key);
     }
 

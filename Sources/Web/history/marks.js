@@ -219,14 +219,16 @@ export class Marks {
      *
      * @param {string} chat
      * @param {number} nowMs
+     * @param {import("./own-messages.js").OwnMessages} own
      */
-    async endReports(chat, nowMs) {
+    async endReports(chat, nowMs, own) {
         this.#changed.add(chat);
-        for (const known of (await this.#reportsIn(chat)).values()) {
+        for (const [reader, known] of await this.#reportsIn(chat)) {
             for (const [id, report] of [...known].filter(([, { endsAtMs }]) => endsAtMs <= nowMs)) {
                 if (report.state === states.waiting) {
                     report.state = states.lost;
                     await this.#settleAll(chat, [id]);
+                    await own.takeReport({ chat, reader, state: states.lost, ids: [id] });
                 }
                 if (report.endsAtMs < Infinity) known.delete(id);
             }

@@ -1,4 +1,5 @@
 import { mayChange } from "../encryption/content.js";
+import { states } from "../encryption/report.js";
 import { begun } from "./entry.js";
 import { setLifetime } from "./lifetimes.js";
 import { hasTwoTicks, ticks } from "./ticks.js";
@@ -11,7 +12,7 @@ import { result } from "./transaction.js";
  * A change of a message, or a request for a file. It has no line that could show its loss.
  *
  * @typedef {{ id: number, chat: string, file?: any, isReaction?: true, tick?: number, origin?: any[],
- *     received?: any[] }} Unmarked
+ *     received?: any[], message?: string }} Unmarked
  */
 
 const unmarkedMax = 200;
@@ -55,9 +56,9 @@ export class OwnMessages {
     async progress(id, progress) {
         const entry = await this.#byId(id);
         if (!entry) {
-            // After a restore it goes again, and the loss of one turn says nothing.
+            // After a restore it goes again, and only its new place counts.
             await this.#unmarked((send) => (send.id !== id ? send
-                : send.tick === ticks.sent && progress.origin ? [] : { ...send, ...progress }));
+                : { ...send, ...progress, ...(send.received && progress.origin && { received: undefined }) }));
             // A change that is `sent` can no longer be refused.
             return progress.tick === ticks.sent ? result(this.#undo.delete(id)) : undefined;
         }
@@ -146,11 +147,21 @@ export class OwnMessages {
     /** @param {any} receipt That for a destroyed message names the group as its device, and has the group's number. */
     async takeReceipt({ reader, device, stream, expired }) {
         if (!expired?.length) return;
-        const isLost = (/** @type {Unmarked} */ { chat, origin = [], received = [] }) => {
+        await this.#lose(({ chat, origin = [], received = [] }) => {
             const n = origin[0] === device && origin[1] === stream ? origin[2] : received[0] === device && received[2];
             return (chat.startsWith("~") || reader === chat)
                 && expired.some((/** @type {any} */ { from, upTo }) => from <= n && n <= upTo);
-        };
+        });
+    }
+
+    /** @param {{ chat: string, reader: string, state: number, ids: string[] }} report */
+    async takeReport({ chat, reader, state, ids }) {
+        if (state !== states.lost || reader === this.#user) return;
+        await this.#lose((send) => send.chat === chat && ids.includes(send.message ?? ""));
+    }
+
+    /** @param {(send: Unmarked) => boolean} isLost */
+    async #lose(isLost) {
         const chats = new Set();
         for (const { chat, file } of (await this.#unmarked((send) => (isLost(send) ? [] : send))).filter(isLost)) {
             if (!(await this.#store.chat(chat)).last) continue;

@@ -2,10 +2,10 @@ import { tellBlocks } from "../device/blocks.js";
 import { copyLifetimeMs, formerMembers } from "../device/copies.js";
 import { write } from "../device/drafts.js";
 import { endSessions } from "../device/own-keys.js";
-import { day, minute } from "../device/state.js";
+import { day, isGroup, minute } from "../device/state.js";
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { isControl, mayChange, readContent } from "../encryption/content.js";
-import { ticks } from "../history/ticks.js";
+import { hasTwoTicks, ticks } from "../history/ticks.js";
 
 // Sends again what a restore or a rewind may have lost, and marks the rest. A page loads this when it hears of one.
 
@@ -15,11 +15,12 @@ import { ticks } from "../history/ticks.js";
 /** @typedef {Copy & { firstAtMs: number, isDelivered: boolean }} Chosen */
 /** @typedef {import("../encryption/content.js").Content} Content */
 /** @typedef {import("../history/entry.js").Entry} Entry */
-/** @typedef {Pick<Entry, "id" | "atMs" | "tick" | "loss" | "endsAtMs" | "key" | "origin">} Mark */
+/** @typedef {Pick<Entry, "id" | "atMs" | "tick" | "loss" | "endsAtMs" | "key" | "origin" | "chat">} Mark */
 
 /**
  * @typedef {object} Past
- * @property {Map<string, Mark & { mayMark: boolean, wasDoubted?: boolean }>} own This account's messages, by id.
+ * @property {Map<string, Mark & { mayMark: boolean, hasContent: boolean, wasDoubted?: boolean }>} own This account's
+ *     messages, by id.
  * @property {Map<string, number>} lifetimes By conversation.
  * @property {(atMs: number) => boolean} isDoubted
  */
@@ -99,12 +100,13 @@ async function readHistory(database, user) {
     const awaited = new Map();
     let latestMs = 0;
     for await (const entry of database.everyEntry()) {
-        const { author, chat, message, id, atMs, tick = 0, loss, endsAtMs, isDoubted: wasDoubted } = entry;
+        const { author, chat, message, id, atMs, tick = 0, loss, endsAtMs, isDoubted: wasDoubted, key, origin } = entry;
         if (!message) continue;
         if (id === undefined || (tick >= ticks.sent && !loss)) latestMs = Math.max(latestMs, atMs);
         if (author !== user) continue;
-        const mayMark = (entry.type === "text" || entry.event?.event === "erased") && !entry.call && chat !== user;
-        own.set(message, { id, atMs, tick, loss, endsAtMs, mayMark, wasDoubted, key: entry.key, origin: entry.origin });
+        const hasContent = (entry.type === "text" || entry.event?.event === "erased") && !entry.call;
+        const mayMark = hasContent && chat !== user;
+        own.set(message, { id, atMs, tick, loss, endsAtMs, mayMark, hasContent, wasDoubted, key, origin, chat });
         if (tick === ticks.sent && (!loss || loss.reason === "restored") && chat !== user && !chat.startsWith("~")) {
             awaited.set(chat, Math.max(awaited.get(chat) ?? 0, atMs));
         }
@@ -120,6 +122,8 @@ function choose(state, past, sinceMs) {
     let hasLost = false;
     // A change has no tick. It has arrived if a later message has.
     const reached = new Set();
+    /** @param {string} user */
+    const hasSeveralDevices = (user) => state.readers(user).length > (user === state.user ? 0 : 1);
     for (const copy of state.copies.all.reverse()) {
         const { to, seed, readers, storedAtMs = 0 } = copy;
         const content = readContent(copy.json);
@@ -131,7 +135,7 @@ function choose(state, past, sinceMs) {
         const isDelivered = tick !== ticks.sent && reached.has(to);
         if (storedAtMs < sinceMs - slackMs) continue;
         // A receipt speaks for only one device of its reader, and for none of the author or of a former member.
-        const hasFurtherDevices = readers.some((user) => state.readers(user).length > (user === state.user ? 0 : 1));
+        const hasFurtherDevices = readers.some(hasSeveralDevices);
         if (isDelivered && !hasFurtherDevices && formerMembers(state, copy).length === 0) continue;
         const goes = isRepeatable(content, past.lifetimes.get(to));
         if (goes) copies.unshift({ ...copy, firstAtMs, isDelivered });
@@ -139,6 +143,14 @@ function choose(state, past, sinceMs) {
             state.updates.push({ type: "notSentAgain", id: copy.id, chat: to });
         }
         hasLost ||= !isDelivered && past.isDoubted(storedAtMs) && (!goes || isLate(state, past, content));
+    }
+    for (const message of past.own.values()) {
+        const { id, chat, atMs, hasContent } = message;
+        if (id === undefined || !hasContent || !hasTwoTicks(message) || !past.isDoubted(atMs)) continue;
+        // Only the copy knew who was in a group.
+        if (!state.copies.get(id)?.seed && (isGroup(chat) || [chat, state.user].some(hasSeveralDevices))) {
+            state.updates.push({ type: "notSentAgain", id, chat });
+        }
     }
     return { copies, hasLost };
 }

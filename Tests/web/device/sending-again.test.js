@@ -284,3 +284,34 @@ scenario("sending again: a device leaves a node that never welcomes it", async (
     await device.wake();
     same(device.state.actions.at(-1)?.type, "abort");
 });
+
+scenario("two ticks: an erasure and a message without a copy cause a line if there is a further device", async () => {
+    const [alice, bob, carol] = await signUp("alice", "bob", "carol");
+    await link(bob);
+    for (const reader of [bob, carol]) await tell(alice, reader.name, "hello", reader);
+    const own = { author: alice.name, tick: ticks.delivered, type: "text", atMs: 1 };
+    const entries = [{}, { chat: carol.name }, { atMs: 3 }, { type: "gone" }]
+        .map((fields, index) => ({ ...own, chat: bob.name, id: 900 + index, message: `${index}`, ...fields }));
+    await restore(alice, entries);
+    same(stayedBack(alice), [bob.name]);
+    await alice.connection.ask(({ state }) => write(state, bob.name, { type: "erasure", upToMs: 1n }));
+    await until("it has come", () => bob.got("erasure").length > 0);
+    const { message } = bob.got("erasure")[0];
+    await restore(alice, [{ ...own, chat: bob.name, message }], { backupAtMs: 1, restoredAtMs: Date.now() + day });
+    await tell(alice, bob.name, "later", bob);
+    same([stayedBack(alice), bob.got("erasure").length], [[bob.name, bob.name], 1]);
+}, { hasFaults: true });
+
+scenario("a message of an ended identity shows as a gap, and is reported to its account", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await bob.close();
+    alice.say(bob.name, "early");
+    await until("it is sent", () => alice.device.state.copies.size > 0);
+    const [{ message }] = alice.device.state.copies.all;
+    await alice.close();
+    const next = await logIn(alice);
+    await next.commands.newIdentity(password);
+    await bob.start();
+    await until("she is told", () => next.updates.some(({ ids }) => ids?.includes(message)));
+    same([bob.texts, bob.got("waiting").length + bob.got("lost").length > 0], [[], true]);
+}, { hasFaults: true });

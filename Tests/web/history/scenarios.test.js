@@ -297,7 +297,8 @@ if (typeof document !== "undefined") {
             for (const line of ["sent carol m4", "again carol m4 5", "sent carol m6"]) {
                 await device.play(line.split(" "));
             }
-            await save(...await device.updatesOf("dropped", "carol", ["carol", "4", "6"]));
+            await save(...await device.updatesOf("dropped", "carol", ["carol", "4", "4"]));
+            await save(...await device.updatesOf("dropped", "carol", ["carol", "6", "6"]));
             same([...(await database.tasks(device.lastTask))].length, 1, "the request goes again");
             await database.change((all) => all.askForFile(id));
             await write("carol", 8, { type: "file request", id });
@@ -307,6 +308,34 @@ if (typeof document !== "undefined") {
             database.close();
         }
     });
+
+    for (const [name, harmless, loss] of [
+        ["its second turn is dropped", "again bob m2 3,dropped bob bob 2 2", "dropped bob bob 3 3"],
+        ["its reader gives it up", "report bob alice lost m2,report group carol lost m2", "report bob bob lost m2"],
+        ["its reader waits for 14 days", "report bob bob waiting m2", "wait 1209601"],
+    ]) {
+        test(`a change causes a line if ${name}`, async () => {
+            await Database.delete(account.user);
+            const device = new ScenarioDevice(await Database.open(account));
+            const { now } = Date;
+            Date.now = () => device.nowMs;
+            const after = async (/** @type {string} */ lines) => {
+                for (const line of lines.split(",")) await device.play(line.replace("alice", account.user).split(" "));
+                return (await device.lookUp(["lines", "bob"]))?.[0];
+            };
+            try {
+                await after("arrive bob bob m1");
+                const content = { type: "deletion", about: new Uint8Array(16) };
+                const message = { chat: "bob", author: account.user, atMs: startMs, id: 2, content };
+                await device.database.save(new Map(), [{ type: "message", message }]);
+                same(await after(`sent bob m2,${harmless}`), "m1");
+                same(await after(`${loss},${loss}`), "m1 | (changeLost)");
+            } finally {
+                Date.now = now;
+                device.database.close();
+            }
+        });
+    }
 
     test("a deleted account that release 0.7 has named is checked once", async () => {
         await Database.delete(account.user);

@@ -12,6 +12,9 @@ extension History {
 
     /// Takes a report of somebody else, or of any device of this account.
     package func receive(_ report: Report, by reader: String, in conversation: String) throws {
+        if report.state == .lost {
+            try UnmarkedSends(self).giveUp(report.ids.map(\.data), by: reader, in: conversation)
+        }
         for hash in report.ids {
             let values: StatementArguments = [
                 report.state.rawValue, report.state == .lost, now + History.reportLifetime,
@@ -49,6 +52,7 @@ extension History {
             let rowid: Int64 = row["rowid"]
             if row["state"] as UInt8 == Report.State.waiting.rawValue {
                 try run("UPDATE report SET state = ? WHERE rowid = ?", [Report.State.lost.rawValue, rowid])
+                try UnmarkedSends(self).giveUp([row["hash"] as Data], by: row["reader"], in: row["conversation"])
                 try settle(
                     where: "hash = ? AND +conversation = ?", [row["hash"] as Data, row["conversation"] as String])
             }

@@ -1,3 +1,4 @@
+import Foundation
 import GRDB
 import RoostCore
 import RoostDevice
@@ -15,6 +16,7 @@ struct UnmarkedSends {
         /// The id of the file that it asks for.
         let request: [UInt8]?
         var isReaction: Bool?
+        var hash: [UInt8]?
         var sentOn: String?
         var number: Int64?
         var numberInGroup: Int64?
@@ -50,14 +52,18 @@ struct UnmarkedSends {
     /// Call it before the history takes the change. Returns a requested file whose author's account is gone.
     func follow(_ change: HistoryChange) throws -> (file: FileID, author: String)? {
         switch change {
-        case .encrypted(let draft, _, let key, let number):
-            guard let entry = try history.outbox(where: "draft = ?", [draft]).first else {
-                // It goes again after a restore, so the loss of one turn says nothing.
-                try take { $0.draft == draft }
-                break
-            }
-            guard var send = Send(entry) else { break }
+        case .encrypted(let draft, let hash, let key, let number):
+            let entry: OutboxEntry? = try history.outbox(where: "draft = ?", [draft]).first
+            // Without an entry it goes again after a restore. Only its new place counts then.
+            let found: Send? = try entry == nil ? all().first(where: { $0.draft == draft }) : entry.flatMap { Send($0) }
+            guard var send = found else { break }
+            if entry == nil { send.numberInGroup = nil }
+            send.hash = [UInt8](hash.data)
             (send.sentOn, send.number) = (key.column, Int64(remote: number))
+            try put(send)
+        case .unplaced(let hash):
+            guard var send = try all().first(where: { $0.hash == [UInt8](hash.data) }) else { break }
+            send.number = nil
             try put(send)
         case .echo(let hash, let place) where place.to.isGroup:
             guard try history.rows("SELECT 1 FROM message WHERE hash = ?", [hash.data]).isEmpty else { break }
@@ -75,6 +81,16 @@ struct UnmarkedSends {
         default: break
         }
         return nil
+    }
+
+    /// A reader will not open these messages.
+    func giveUp(_ hashes: [Data], by reader: String, in conversation: String) throws {
+        guard reader != history.user else { return }
+        let lost: [Send] = try take { (send: Send) -> Bool in
+            guard let hash = send.hash else { return false }
+            return send.conversation == conversation && hashes.contains(Data(hash))
+        }
+        for send in lost { try handleLoss(of: send) }
     }
 
     private func handleLoss(of send: Send) throws {

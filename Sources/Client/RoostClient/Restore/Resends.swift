@@ -4,10 +4,10 @@ import RoostCore
 import RoostEncryption
 
 /// The history's part in sending messages again: which ones go, their new places, and the mark of the others.
-struct Resends {
+package struct Resends {
     private typealias Message = RoostClient.Message
 
-    struct Choice {
+    package struct Choice {
         var messages: Set<MessageID> = []
         /// Whether readers may lack something that cannot be repeated.
         var hasLost: Bool = false
@@ -29,10 +29,12 @@ struct Resends {
 
     private let history: History
 
-    init(_ history: History) { self.history = history }
+    package init(_ history: History) { self.history = history }
 
     /// Chooses what goes again, and marks the other messages of the `doubted` time that have one tick.
-    func choose(from kept: [KeptMessage], doubted: ClosedRange<Int64>) throws -> Choice {
+    package func choose(
+        from kept: [KeptMessage], doubted: ClosedRange<Int64>, hasSeveralDevices: (String) -> Bool
+    ) throws -> Choice {
         var choice: Choice = Choice()
         // A change has no tick. It has arrived if a later message has.
         var reached: Set<Address> = []
@@ -66,7 +68,26 @@ struct Resends {
             guard let hash = MessageID(column: row[0]), !choice.messages.contains(hash) else { continue }
             if try mark(hash, within: doubted) { choice.hasLost = true }
         }
+        let copies: Set<MessageID> = Set(kept.map(\.id))
+        for row in try delivered(within: doubted) {
+            let chat: String = row["conversation"]
+            // Only the copy knew who was in a group.
+            guard let hash = MessageID(column: row[0]), !copies.contains(hash),
+                chat.hasPrefix("~") || hasSeveralDevices(chat) || hasSeveralDevices(history.user)
+            else { continue }
+            try warn(of: hash, in: chat)
+        }
         return choice
+    }
+
+    private func delivered(within time: ClosedRange<Int64>) throws -> [Row] {
+        let sql: String = """
+            SELECT hash, conversation FROM message WHERE status IN (?, ?) AND isLocal AND time BETWEEN ? AND ?
+            AND (text IS NOT NULL OR body = ?)
+            """
+        let erased: Data = try History.json(Message.Body.erased)
+        let (delivered, read): (Int, Int) = (Message.Status.delivered.rawValue, Message.Status.read.rawValue)
+        return try history.rows(sql, [delivered, read, time.lowerBound, time.upperBound, erased])
     }
 
     /// Readers apply these by the time at which they come, so they would also undo what has happened since.

@@ -111,7 +111,11 @@ package struct Restores {
         for time in new {
             guard let doubted = time.doubted else { continue }
             let choice: Resends.Choice = try Resends(history).choose(
-                from: machine?.encryption.keptMessages ?? [], doubted: doubted)
+                from: machine?.encryption.keptMessages ?? [], doubted: doubted,
+                hasSeveralDevices: { (name: String) -> Bool in
+                    guard let user = UserName(name), let session = machine?.encryption else { return false }
+                    return session.keys[user].chain.devices.count(where: { !$0.id.isRecoveryCode }) > 1
+                })
             machine?.sendAgain(choice.messages, behind: choice.turns(restoredAt: doubted.upperBound))
             let isGuess: Bool = doubted.lowerBound != time.start
             hasLost =

@@ -1,0 +1,51 @@
+import Foundation
+import RoostClient
+import RoostCore
+import RoostEncryption
+import Testing
+
+@Suite struct UnmarkedLossTests {
+    private struct Send: Codable {
+        let draft: Int
+        let conversation: String
+        let target: Int
+        let hash: [UInt8]
+    }
+
+    @Test(arguments: [false, true])
+    func `a change that its reader cannot open causes a line`(isGivenUp: Bool) throws {
+        let test: TestHistory = try TestHistory()
+        let sample: URL = URL(filePath: #filePath).appending(path: "../../../released/records/unmarked-hash")
+        let sends: [Send] = try JSONDecoder().decode([Send].self, from: Data(contentsOf: sample.standardized))
+        let hash: MessageID = try #require(MessageID(sends[0].hash))
+        try test.receive(.text("egg"))
+        try test.run { (history: History) in
+            try history.setValue(sends, named: "unmarkedSends")
+            try history.receive(Report(.waiting, [hash]), by: "bob", in: "bob")
+            try history.receive(Report(.lost, [hash]), by: "carol", in: "carol")
+        }
+        #expect(try test.messages().count == 1)
+        if isGivenUp {
+            try test.run { try $0.receive(Report(.lost, [hash]), by: "bob", in: "bob") }
+        } else {
+            test.now += 15 * 86_400_000
+            try test.run { try $0.removeExpired() }
+        }
+        #expect(try test.messages().last?.note == .changeLost)
+    }
+
+    @Test(arguments: ["alice", "bob", "carol"])
+    func `two ticks without a copy cause a line if there is a further device`(owner: String) throws {
+        let test: TestHistory = try TestHistory()
+        let bob: Address = try #require(Address("bob"))
+        try test.write("egg")
+        try test.handOver()
+        try test.sent(1)
+        try test.run { (history: History) in
+            try history.receive(StreamReceipt(reader: bob, key: TestHistory.key, deliveredUpTo: 1, readUpTo: 0))
+            _ = try Resends(history).choose(from: [], doubted: 0...test.now) { $0 == owner }
+        }
+        let hasLine: Bool = try test.messages().last?.note == .notSentAgain
+        #expect(hasLine == (owner != "carol"))
+    }
+}
