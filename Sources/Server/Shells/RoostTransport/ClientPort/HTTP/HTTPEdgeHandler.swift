@@ -465,12 +465,6 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
 extension HTTPRequestHead {
     /// The work of the request, in units of `WorkShares`.
     fileprivate var work: Int {
-        if method == .POST, case let path = uri.prefix(while: { $0 != "?" }).split(separator: "/"),
-            path == ["v1", "media"] || path == ["v1", "groups"]
-        {
-            // A new file or group takes several syncs on each owner.
-            return 5 * Limits.changeRequestWork
-        }
         guard method == .GET || method == .HEAD else { return Limits.changeRequestWork }
         return uri.utf8.starts(with: "/v1/".utf8) ? Limits.requestWork : Limits.fileRequestWork
     }
