@@ -9,6 +9,7 @@ import "./encryption/backup-fuzz.test.js";
 import "./files/files.test.js";
 import "./files/fuzz.test.js";
 import "./files/media.test.js";
+import "./files/patience.test.js";
 import "./history/calls.test.js";
 import "./history/entry.test.js";
 import "./history/database.test.js";
@@ -20,6 +21,7 @@ import "./screens/names.test.js";
 import "./screens/typing.test.js";
 import "./session/push.test.js";
 import "./session/readers.test.js";
+import "./session/restores.test.js";
 import "./session/session.test.js";
 import "./session/tabs.test.js";
 

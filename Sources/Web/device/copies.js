@@ -15,6 +15,9 @@ export function keepCopy(state, copy) {
     for (const { id } of state.copies.all.slice(0, -copiesMax)) if (!state.drafts.get(id)) state.copies.delete(id);
 }
 
+/** @param {State} state @returns {number} Later copies may have pushed out those from before this time. */
+export const droppedBeforeMs = ({ copies }) => (copies.size < copiesMax ? -Infinity : copies.all[0].atMs);
+
 /**
  * Those to whom a message was written, and who are no longer in its group.
  *

@@ -1,5 +1,5 @@
 import { tellBlocks } from "../device/blocks.js";
-import { copyLifetimeMs, formerMembers } from "../device/copies.js";
+import { copyLifetimeMs, droppedBeforeMs, formerMembers } from "../device/copies.js";
 import { write } from "../device/drafts.js";
 import { endSessions } from "../device/own-keys.js";
 import { day, isGroup, minute } from "../device/state.js";
@@ -15,7 +15,10 @@ import { hasTwoTicks, ticks } from "../history/ticks.js";
 /** @typedef {Copy & { firstAtMs: number, isDelivered: boolean }} Chosen */
 /** @typedef {import("../encryption/content.js").Content} Content */
 /** @typedef {import("../history/entry.js").Entry} Entry */
-/** @typedef {Pick<Entry, "id" | "atMs" | "tick" | "loss" | "endsAtMs" | "key" | "origin" | "chat">} Mark */
+/**
+ * @typedef {Pick<Entry, "id" | "atMs" | "tick" | "loss" | "endsAtMs" | "key" | "origin" | "chat" | "wasDelivered">}
+ *     Mark
+ */
 
 /**
  * @typedef {object} Past
@@ -29,6 +32,8 @@ import { hasTwoTicks, ticks } from "../history/ticks.js";
 const slackMs = minute;
 const knownMax = 256;
 const listMax = 200;
+/** No draft has it. */
+const noId = 0;
 
 /**
  * Call it in the step of the `welcome`, before the device gets that. Then no retry overtakes the lost messages.
@@ -69,7 +74,8 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
 }
 
 /**
- * Marks the messages of the lost times whose devices are gone. The listed ones send theirs again.
+ * Marks the messages of the lost times whose devices are gone. The listed ones send theirs again. Those with two ticks
+ * cause a line: once for each time, device and conversation.
  *
  * @param {State} state
  * @param {Parameters<typeof followRestore>[1]} database
@@ -81,13 +87,37 @@ export async function markOrphans(state, database) {
     const orphansMarkedFor = `${times.at(-1)} ${listed}`;
     if (!state.isListed || state.link.drainedAtMs === undefined) return;
     if (orphansMarkedFor === state.self.orphansMarkedFor) return;
+    /** @type {Map<string, string>} */
+    const chats = new Map();
     for (const message of (await readHistory(database, state.user)).own.values()) {
-        const { id, key, atMs, origin } = message;
-        if (id !== undefined || !hasOneTick(message) || listed.includes(origin?.[0] ?? "")) continue;
-        if (times.some(([from, to]) => from <= atMs && atMs <= to)) state.updates.push({ type: "mayBeLost", key });
+        const { id, key, atMs, chat, hasContent, wasDelivered, origin } = message;
+        const device = origin?.[0] ?? "";
+        const lost = times.filter(([from, to]) => from <= atMs && atMs <= to);
+        if (id !== undefined || listed.includes(device) || lost.length === 0) continue;
+        if (hasOneTick(message)) state.updates.push({ type: "mayBeLost", key });
+        if (!hasContent || !hasTwoTicks(message) || wasDelivered) continue;
+        for (const [, to] of lost) chats.set(`${to} ${device} ${chat}`, chat);
     }
-    state.changeSelf({ orphansMarkedFor });
+    for (const [name, chat] of chats) {
+        if (state.self.judgedOrphans?.includes(name)) continue;
+        // This device may never have fetched the reader's chain.
+        const isUnknown = chat !== state.user && state.readers(chat).length === 0;
+        if (isUnknown || hasFurtherDevices(state, chat)) state.updates.push({ type: "notSentAgain", id: noId, chat });
+    }
+    state.changeSelf({ orphansMarkedFor, judgedOrphans: [...chats.keys()] });
 }
+
+/** @param {State} state @param {string} user */
+const hasSeveralDevices = (state, user) => state.readers(user).length > (user === state.user ? 0 : 1);
+
+/**
+ * Whether two ticks may leave a device out. Only the copy knew who was in a group.
+ *
+ * @param {State} state
+ * @param {string} chat
+ */
+const hasFurtherDevices = (state, chat) =>
+    isGroup(chat) || [chat, state.user].some((user) => hasSeveralDevices(state, user));
 
 /** @param {Mark & { mayMark: boolean }} message */
 const hasOneTick = ({ mayMark, tick, loss }) => mayMark && tick === ticks.sent && !loss;
@@ -106,7 +136,9 @@ async function readHistory(database, user) {
         if (author !== user) continue;
         const hasContent = (entry.type === "text" || entry.event?.event === "erased") && !entry.call;
         const mayMark = hasContent && chat !== user;
-        own.set(message, { id, atMs, tick, loss, endsAtMs, mayMark, hasContent, wasDoubted, key, origin, chat });
+        const { wasDelivered } = entry;
+        own.set(message,
+            { id, atMs, tick, loss, endsAtMs, mayMark, hasContent, wasDoubted, wasDelivered, key, origin, chat });
         if (tick === ticks.sent && (!loss || loss.reason === "restored") && chat !== user && !chat.startsWith("~")) {
             awaited.set(chat, Math.max(awaited.get(chat) ?? 0, atMs));
         }
@@ -119,24 +151,26 @@ async function readHistory(database, user) {
 function choose(state, past, sinceMs) {
     /** @type {Chosen[]} */
     const copies = [];
-    let hasLost = false;
+    let hasLost = droppedBeforeMs(state) + state.self.clockMs >= sinceMs;
     // A change has no tick. It has arrived if a later message has.
     const reached = new Set();
-    /** @param {string} user */
-    const hasSeveralDevices = (user) => state.readers(user).length > (user === state.user ? 0 : 1);
     for (const copy of state.copies.all.reverse()) {
         const { to, seed, readers, storedAtMs = 0 } = copy;
         const content = readContent(copy.json);
         const { tick = 0, loss, endsAtMs = Infinity, atMs: firstAtMs = storedAtMs } = past.own.get(copy.message) ?? {};
         // The person may have written a failed message again, unless its reader was gone. A restore can undo that.
         if (loss && loss.reason !== "accountDeleted") continue;
+        const isChange = ["edit", "deletion", "reaction", "lifetime"].includes(content.type);
+        if (!seed && isChange && past.isDoubted(copy.atMs + state.self.clockMs)) {
+            state.updates.push({ type: "notSentAgain", id: copy.id, chat: to });
+        }
         if (!seed || isControl(content.type) || content.call || endsAtMs <= state.nowMs) continue;
         if (tick > ticks.sent) reached.add(to);
         const isDelivered = tick !== ticks.sent && reached.has(to);
         if (storedAtMs < sinceMs - slackMs) continue;
         // A receipt speaks for only one device of its reader, and for none of the author or of a former member.
-        const hasFurtherDevices = readers.some(hasSeveralDevices);
-        if (isDelivered && !hasFurtherDevices && formerMembers(state, copy).length === 0) continue;
+        const hasUncounted = readers.some((user) => hasSeveralDevices(state, user));
+        if (isDelivered && !hasUncounted && formerMembers(state, copy).length === 0) continue;
         const goes = isRepeatable(content, past.lifetimes.get(to));
         if (goes) copies.unshift({ ...copy, firstAtMs, isDelivered });
         else if (isDelivered && past.isDoubted(storedAtMs) && content.type !== "lifetime") {
@@ -147,8 +181,7 @@ function choose(state, past, sinceMs) {
     for (const message of past.own.values()) {
         const { id, chat, atMs, hasContent } = message;
         if (id === undefined || !hasContent || !hasTwoTicks(message) || !past.isDoubted(atMs)) continue;
-        // Only the copy knew who was in a group.
-        if (!state.copies.get(id)?.seed && (isGroup(chat) || [chat, state.user].some(hasSeveralDevices))) {
+        if (!state.copies.get(id)?.seed && hasFurtherDevices(state, chat)) {
             state.updates.push({ type: "notSentAgain", id, chat });
         }
     }

@@ -48,4 +48,42 @@ import Testing
         let hasLine: Bool = try test.messages().last?.note == .notSentAgain
         #expect(hasLine == (owner != "carol"))
     }
+
+    @Test(arguments: ["alice", "bob", "carol"], [false, true])
+    func `two ticks of a removed device cause one line`(owner: String, isListed: Bool) throws {
+        let test: TestHistory = try TestHistory()
+        let bob: Address = try #require(Address("bob"))
+        let listed: [DeviceID] = isListed ? [TestHistory.key.device] : []
+        let time: ClosedRange<Int64> = 0...test.now
+        try test.receive(.text("egg"), from: "alice")
+        try test.run { (history: History) in
+            try history.receive(StreamReceipt(reader: bob, key: TestHistory.key, deliveredUpTo: 1, readUpTo: 0))
+        }
+        for _ in 0..<2 {
+            try test.run { (history: History) in
+                try Resends(history).warnOfOrphans(within: [time], listed: listed) { $0 == owner }
+            }
+            try test.write("hen")
+        }
+        let lines: [RoostClient.Message] = try test.messages().filter { $0.note == .notSentAgain }
+        let expected: Int = isListed || owner == "carol" ? 0 : 1
+        #expect(lines.count == expected)
+    }
+
+    @Test(arguments: [false, true])
+    func `missing copies count only for the lost time`(isLost: Bool) throws {
+        let test: TestHistory = try TestHistory()
+        let bob: Address = try #require(Address("bob"))
+        let start: Int64 = isLost ? test.now - 1 : test.now + 1
+        let doubted: ClosedRange<Int64> = start...(start + 2)
+        var missing: MissingCopies = MissingCopies()
+        missing.changes = [(to: bob, sentAt: TestHistory.start)]
+        missing.droppedBefore = TestHistory.start
+        try test.receive(.text("egg"))
+        let hasLost: Bool = try test.run { (history: History) -> Bool in
+            try Resends(history).follow(missing, doubted: doubted)
+        }
+        let hasLine: Bool = try test.messages().last?.note == .notSentAgain
+        #expect(hasLost == isLost && hasLine == isLost)
+    }
 }

@@ -26,6 +26,7 @@ package struct Resends {
     private static let loss: Message.Loss = Message.Loss(reason: .restored, readers: [])
     /// The clocks of the nodes differ, and a message may have been on its way to a member when the backup began.
     private static let slack: Int64 = 60_000
+    private static let judgedName: String = "judgedOrphans"
 
     private let history: History
 
@@ -69,25 +70,40 @@ package struct Resends {
             if try mark(hash, within: doubted) { choice.hasLost = true }
         }
         let copies: Set<MessageID> = Set(kept.map(\.id))
-        for row in try delivered(within: doubted) {
+        for row in try delivered(within: doubted, isLocal: true) {
             let chat: String = row["conversation"]
-            // Only the copy knew who was in a group.
             guard let hash = MessageID(column: row[0]), !copies.contains(hash),
-                chat.hasPrefix("~") || hasSeveralDevices(chat) || hasSeveralDevices(history.user)
+                hasFurtherDevices(in: chat, hasSeveralDevices)
             else { continue }
-            try warn(of: hash, in: chat)
+            try warn(in: chat)
         }
         return choice
     }
 
-    private func delivered(within time: ClosedRange<Int64>) throws -> [Row] {
+    /// Causes a line for each change of the `doubted` time without a seed. Returns whether copies of it may be gone.
+    package func follow(_ missing: MissingCopies, doubted: ClosedRange<Int64>) throws -> Bool {
+        let offset: Int64 = try history.nodeTime - history.now
+        for change in missing.changes {
+            let time: Int64 = Int64(remote: change.sentAt) + offset
+            if doubted.contains(time) { try warn(in: change.to.text) }
+        }
+        guard let droppedBefore = missing.droppedBefore else { return false }
+        return Int64(remote: droppedBefore) + offset >= doubted.lowerBound
+    }
+
+    /// Whether two ticks may leave a device out. Only the copy knew who was in a group.
+    private func hasFurtherDevices(in chat: String, _ hasSeveralDevices: (String) -> Bool) -> Bool {
+        chat.hasPrefix("~") || hasSeveralDevices(chat) || hasSeveralDevices(history.user)
+    }
+
+    private func delivered(within time: ClosedRange<Int64>, isLocal: Bool) throws -> [Row] {
         let sql: String = """
-            SELECT hash, conversation FROM message WHERE status IN (?, ?) AND isLocal AND time BETWEEN ? AND ?
-            AND (text IS NOT NULL OR body = ?)
+            SELECT hash, conversation, sentOn FROM message WHERE status IN (?, ?) AND isLocal = ?
+            AND time BETWEEN ? AND ? AND (text IS NOT NULL OR body = ?)
             """
         let erased: Data = try History.json(Message.Body.erased)
         let (delivered, read): (Int, Int) = (Message.Status.delivered.rawValue, Message.Status.read.rawValue)
-        return try history.rows(sql, [delivered, read, time.lowerBound, time.upperBound, erased])
+        return try history.rows(sql, [delivered, read, isLocal, time.lowerBound, time.upperBound, erased])
     }
 
     /// Readers apply these by the time at which they come, so they would also undo what has happened since.
@@ -143,6 +159,27 @@ package struct Resends {
         }
     }
 
+    /// Causes a line for such messages with two ticks: once for each time, device and conversation.
+    package func warnOfOrphans(
+        within times: [ClosedRange<Int64>], listed: [DeviceID], hasSeveralDevices: (String) -> Bool
+    ) throws {
+        let before: Set<String> = try history.value(Set<String>.self, named: Resends.judgedName) ?? []
+        var judged: Set<String> = []
+        for time in times {
+            for row in try delivered(within: time, isLocal: false) {
+                let chat: String = row["conversation"]
+                let stream: String = row["sentOn"] ?? ""
+                if stream == Resends.deliveredBefore { continue }
+                if listed.contains(where: { stream.hasPrefix("\($0):") }) { continue }
+                let device: Substring = stream.prefix(while: { $0 != ":" })
+                let key: String = "\(time.upperBound) \(device) \(chat)"
+                guard judged.insert(key).inserted, !before.contains(key) else { continue }
+                if hasFurtherDevices(in: chat, hasSeveralDevices) { try warn(in: chat) }
+            }
+        }
+        if judged != before { try history.setValue(judged.sorted(), named: Resends.judgedName) }
+    }
+
     /// Returns whether the message has got the mark.
     @discardableResult
     func mark(_ hash: MessageID, within time: ClosedRange<Int64>) throws -> Bool {
@@ -163,11 +200,16 @@ package struct Resends {
         return true
     }
 
-    /// A copy stays back. If no mark shows that, a line does. A chat that the person has emptied must not come back.
+    /// A copy stays back. If no mark shows that, a line does.
     func warn(of hash: MessageID, in conversation: String) throws {
         let status: Int? = try row(hash).flatMap { $0["status"] as Int? }
+        if status != Resends.failed { try warn(in: conversation) }
+    }
+
+    /// A chat that the person has emptied must not come back.
+    private func warn(in conversation: String) throws {
         let sql: String = "SELECT note FROM message WHERE conversation = ? ORDER BY id DESC LIMIT 1"
-        guard status != Resends.failed, let last = try history.rows(sql, [conversation]).first else { return }
+        guard let last = try history.rows(sql, [conversation]).first else { return }
         if last["note"] as String? != Message.Note.notSentAgain.rawValue {
             try history.addLine(.unknown, note: .notSentAgain, in: conversation, by: conversation)
         }

@@ -88,9 +88,17 @@ package struct Restores {
     /// Call it when the account's devices have changed, and when their messages have come.
     func markOrphans(_ machine: DeviceMachine?) throws {
         guard let session = machine?.encryption, session.isListed else { return }
-        for time in try known.compactMap(\.doubted) {
-            try Resends(history).markOrphans(within: time, listed: session.keys.ownChain.devices.map(\.id))
-        }
+        let times: [ClosedRange<Int64>] = try known.compactMap(\.doubted)
+        let listed: [DeviceID] = session.keys.ownChain.devices.map(\.id)
+        for time in times { try Resends(history).markOrphans(within: time, listed: listed) }
+        // This device may never have fetched the reader's chain.
+        try Resends(history).warnOfOrphans(
+            within: times, listed: listed, hasSeveralDevices: { Restores.deviceCount(of: $0, session) != 1 })
+    }
+
+    private static func deviceCount(of name: String, _ session: EncryptedSession?) -> Int {
+        guard let user = UserName(name), let session else { return 0 }
+        return session.keys[user].chain.readers.count
     }
 
     /// The machine has given up sending a message again.
@@ -112,10 +120,9 @@ package struct Restores {
             guard let doubted = time.doubted else { continue }
             let choice: Resends.Choice = try Resends(history).choose(
                 from: machine?.encryption.keptMessages ?? [], doubted: doubted,
-                hasSeveralDevices: { (name: String) -> Bool in
-                    guard let user = UserName(name), let session = machine?.encryption else { return false }
-                    return session.keys[user].chain.devices.count(where: { !$0.id.isRecoveryCode }) > 1
-                })
+                hasSeveralDevices: { Restores.deviceCount(of: $0, machine?.encryption) > 1 })
+            let missing: MissingCopies = machine?.encryption.missingCopies ?? MissingCopies()
+            if try Resends(history).follow(missing, doubted: doubted) { hasLost = true }
             machine?.sendAgain(choice.messages, behind: choice.turns(restoredAt: doubted.upperBound))
             let isGuess: Bool = doubted.lowerBound != time.start
             hasLost =

@@ -52,6 +52,9 @@ extension EncryptedSession {
     /// The messages that can be sent again, oldest first.
     public var keptMessages: [KeptMessage] { copies.messages(keys) }
 
+    /// What ``keptMessages`` lacks.
+    public var missingCopies: MissingCopies { copies.missing }
+
     /// How many messages wait to be sent again.
     public var repeatCount: Int { drafts.count { $0.turn == .again && !$0.isAhead } }
 

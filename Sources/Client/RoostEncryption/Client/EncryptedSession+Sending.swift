@@ -143,7 +143,7 @@ extension EncryptedSession {
         }
         if other == user, readers.isEmpty { return endHere() }
         let seed: PayloadSeed? = draft.keptSeed { $0.compare(with: keys.ownChain, keys[other].chain) == .same }
-        guard copies.allow(draft, with: seed, for: [other]) else {
+        guard copies.allow(draft, with: seed, for: [other], people: people) else {
             refuse(draft)
             return true
         }

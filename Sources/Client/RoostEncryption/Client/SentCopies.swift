@@ -69,6 +69,17 @@ public struct KeptMessage: Sendable {
     public let hasUncountedReaders: Bool
 }
 
+/// What a device has sent and cannot send again, although no mark of its history shows that. Times are by its clock.
+public struct MissingCopies: Sendable {
+    /// The changes whose copies have no seed.
+    public var changes: [(to: Address, sentAt: WallTime)] = []
+    /// Later copies may have pushed out those from before this time.
+    public var droppedBefore: WallTime?
+
+    /// Nothing is missing.
+    public init() {}
+}
+
 /// The copies of a device, oldest first, and who may still get each.
 struct SentCopies: Equatable, Sendable {
     /// After this many messages to members who were left out, further copies wait for the next step.
@@ -213,6 +224,18 @@ struct SentCopies: Equatable, Sendable {
         }
     }
 
+    var missing: MissingCopies {
+        var result: MissingCopies = MissingCopies()
+        if all.count >= SentCopy.countMax { result.droppedBefore = all.first?.sentAt }
+        for copy in all where copy.source == nil {
+            switch Content(copy.content.bytes) {
+            case .edit, .deletion, .reaction, .lifetime: result.changes.append((to: copy.to, sentAt: copy.sentAt))
+            default: break
+            }
+        }
+        return result
+    }
+
     /// Two ticks show that no block has dropped a text or a file. A change only borrows those of a later message.
     mutating func setNotes(for turns: [SecondTurn]) {
         let isDelivered: [MessageID: Bool] = turns.flatMap(\.messages).reduce(into: [:]) { $0[$1.id] = $1.isDelivered }
@@ -260,9 +283,8 @@ struct SentCopies: Equatable, Sendable {
     }
 
     /// A copy leaves only under its id, and only if all who would get it were meant to.
-    func allow(
-        _ draft: Draft, with seed: PayloadSeed?, for users: [UserName], people: [UserName: PersonState] = [:]
-    ) -> Bool {
+    func allow(_ draft: Draft, with seed: PayloadSeed?, for users: [UserName], people: [UserName: PersonState]) -> Bool
+    {
         guard draft.turn == .again else { return true }
         guard draft.isAhead else { return seed != nil && copy(for: draft)?.wasWritten(to: users, people) == true }
         guard case .secondTurn(let turn) = Content(draft.content.bytes) else { return false }

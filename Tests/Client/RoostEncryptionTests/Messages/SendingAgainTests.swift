@@ -100,9 +100,10 @@ import Testing
         #expect(carol.shown.isEmpty && alice.actions.contains(.notSentAgain(lost, server.address)))
     }
 
-    @Test(arguments: [false, true])
-    func `nor does one whose name was released since`(isSince: Bool) throws {
-        let lost = try lose(to: server.address)
+    @Test(arguments: [false, true], [false, true])
+    func `nor does one whose name was released since`(isSince: Bool, isInGroup: Bool) throws {
+        let chat: Address = isInGroup ? server.address : Address(bob.user)
+        let lost = try lose(to: chat)
         let chain = try #require(server.chains[bob.user])
         alice.lie = { [server] request in
             guard case .fetchKeys(let user, let from) = request, user == chain.user,
@@ -114,7 +115,7 @@ import Testing
         try server.edit(.remove([Address(bob.user)]), by: alice)
         try add(bob)
         try restore(lost)
-        #expect(alice.actions.contains(.notSentAgain(lost, server.address)) == isSince)
+        #expect(alice.actions.contains(.notSentAgain(lost, chat)) == isSince)
     }
 
     @Test func `nor does one who joined before it was confirmed, after any number of restores`() throws {

@@ -1,0 +1,84 @@
+// What a device tells of messages that it cannot send again after a restore. These tests need no node.
+
+import { keepCopy } from "../../../Sources/Web/device/copies.js";
+import { State } from "../../../Sources/Web/device/state.js";
+import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
+import { createDevice } from "../../../Sources/Web/encryption/device.js";
+import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
+import { ticks } from "../../../Sources/Web/history/ticks.js";
+import { followRestore, markOrphans } from "../../../Sources/Web/session/restores.js";
+import { same, test } from "../suite.js";
+
+const lostTime = { backupAtMs: 1000, restoredAtMs: 2000 };
+
+async function newState() {
+    const own = await createDevice("alice", 1n, systemRandomness);
+    const state = new State(own, new Map(), systemRandomness, /** @type {any} */ ({}));
+    state.changeSelf({ standing: "listed" });
+    state.link.drainedAtMs = 0;
+    return state;
+}
+
+/** @param {State} state @param {string} user @param {bigint[]} devices */
+const list = (state, user, ...devices) => state.contacts.set(
+    user, /** @type {any} */ ({ user, chain: { devices: new Map(devices.map((device) => [device, {}])) } }));
+
+/** @param {object[]} entries @returns {any} */
+const history = (entries = []) => ({ async *everyEntry() { yield* entries; }, chats: async () => [] });
+
+/** @param {State} state */
+const takeLines = ({ updates }) =>
+    updates.splice(0).flatMap((update) => (update.type === "notSentAgain" ? update.chat : []));
+
+/** @param {State} state @param {number} id @param {number} atMs @param {object} content */
+function keep(state, id, atMs, content) {
+    state.nowMs = atMs;
+    const json = new TextEncoder().encode(JSON.stringify(content));
+    keepCopy(state, /** @type {any} */ ({ id, message: `${id}`, to: `reader${id}`, readers: [], json }));
+}
+
+/** @param {State} state */
+const restore = (state) => followRestore(/** @type {any} */ ({ state }), history(), lostTime, false);
+
+test("restores: two ticks of a removed device cause one line if there is a further device", async () => {
+    const state = await newState();
+    state.changeSelf({ doubtedMs: [[1000, 2000]] });
+    list(state, "alice", 1n);
+    list(state, "bob", 2n, 3n);
+    list(state, "carol", 4n);
+    const own = { author: "alice", tick: ticks.delivered, type: "text", atMs: 1500, origin: ["7", "1", 1] };
+    const entries = [
+        { chat: "bob" }, { chat: "bob" }, { chat: "carol" }, { chat: "unknown" }, { chat: "~hens" },
+        { chat: "~early", atMs: 1 }, { chat: "~listed", origin: ["1", "1", 1] }, { chat: "~again", wasDelivered: true },
+    ].map((fields, key) => ({ ...own, key, message: `${key}`, ...fields }));
+    await markOrphans(state, history(entries));
+    same(takeLines(state), ["bob", "unknown", "~hens"]);
+    list(state, "alice", 1n, 5n);
+    await markOrphans(state, history(entries));
+    same(takeLines(state), []);
+    list(state, "alice", 5n);
+    await markOrphans(state, history(entries));
+    same(takeLines(state), ["~listed"]);
+});
+
+test("restores: a change of the lost time without a seed causes a line", async () => {
+    const state = await newState();
+    const deletion = { type: "deletion", about: toBase64(new Uint8Array(16)) };
+    state.changeSelf({ clockMs: 600 });
+    keep(state, 1, 300, deletion);
+    keep(state, 2, 500, deletion);
+    keep(state, 3, 500, { type: "text", text: "egg" });
+    await restore(state);
+    same(takeLines(state), ["reader2"]);
+});
+
+test("restores: the notice appears if later copies may have pushed out those of the lost time", async () => {
+    /** @param {number} count @param {number} atMs */
+    const isTold = async (count, atMs) => {
+        const state = await newState();
+        for (let id = 1; id <= count; id++) keep(state, id, atMs, { type: "text", text: "egg" });
+        await restore(state);
+        return !!state.self.isRestoreNew;
+    };
+    same([await isTold(2001, 1500), await isTold(2001, 500), await isTold(3, 1500)], [true, false, false]);
+});
