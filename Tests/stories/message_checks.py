@@ -61,7 +61,8 @@ def is_warned_of_former_member(world, reader, message):
     """A group's marks speak of its present members. One line stands for all former ones, but a restore names each."""
     if not isinstance(message.chat, Group):
         return False
-    line = rf"@(?:{message.chat.name}{message.chat.born}|~\w+)[>:] \((\w+) is no longer in the group"
+    title, group_id = f"{message.chat.name}{message.chat.born}", world.results[message.chat.born]
+    line = rf"@(?:{title}|{group_id})[>:] \((\w+) is no longer in the group"
     named = re.findall(line, printed_after(world, message))
     return reader.name in named and reader in message.at_risk or bool(named) and reader not in message.chat.members
 

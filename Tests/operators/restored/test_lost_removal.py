@@ -1,5 +1,6 @@
 """Eve is removed after the backup. Only Bob sees that, and Alice, the admin, returns last."""
 
+from harness.waiting import wait_for
 from released.samples.stage import PASSWORD
 from released.samples.terminal import Terminal
 
@@ -47,6 +48,8 @@ def test_nobody_writes_to_a_returned_member(own_network, roost, port):
         for name in "bob", "carol":
             alice.has(hens, f"Secret of {name}")
         carol.has(hens, "Lost")
-        bob.see("eve is no longer in the group")
+        # The first line is from the lost removal.
+        wait_for("bob's second line about eve",
+                 lambda: sum("eve is no longer in the group" in line for line in bob.history(hens)) >= 2, 0.2)
         eve.see("alice removed eve")
         assert "Secret" not in eve.printed()
