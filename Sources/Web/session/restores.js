@@ -95,7 +95,8 @@ export async function markOrphans(state, database) {
         const lost = times.filter(([from, to]) => from <= atMs && atMs <= to);
         if (id !== undefined || listed.includes(device) || lost.length === 0) continue;
         if (hasOneTick(message)) state.updates.push({ type: "mayBeLost", key });
-        if (!hasContent || !hasTwoTicks(message) || wasDelivered) continue;
+        // A message from a chat backup or a linking names no device.
+        if (!origin || !hasContent || !hasTwoTicks(message) || wasDelivered) continue;
         for (const [, to] of lost) chats.set(`${to} ${device} ${chat}`, chat);
     }
     for (const [name, chat] of chats) {

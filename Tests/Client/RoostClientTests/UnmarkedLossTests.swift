@@ -70,6 +70,25 @@ import Testing
         #expect(lines.count == expected)
     }
 
+    @Test func `a stored line for them is not repeated`() throws {
+        struct Judged: Codable {
+            let ends: [Int64]
+            let keys: [String]
+            let listed: [String]
+        }
+        let test: TestHistory = try TestHistory()
+        let bob: Address = try #require(Address("bob"))
+        let path: URL = URL(filePath: #filePath).appending(path: "../../../released/records/judged-orphans")
+        let sample: Judged = try JSONDecoder().decode(Judged.self, from: Data(contentsOf: path.standardized))
+        try test.receive(.text("egg"), from: "alice")
+        try test.run { (history: History) in
+            try history.receive(StreamReceipt(reader: bob, key: TestHistory.key, deliveredUpTo: 1, readUpTo: 0))
+            try history.setValue(sample, named: "judgedOrphans")
+            try Resends(history).warnOfOrphans(within: [0...sample.ends[0]], listed: []) { _ in true }
+        }
+        #expect(try test.messages().count == 1)
+    }
+
     @Test(arguments: [false, true])
     func `missing copies count only for the lost time`(isLost: Bool) throws {
         let test: TestHistory = try TestHistory()

@@ -8,6 +8,7 @@ import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js"
 import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { followRestore, markOrphans } from "../../../Sources/Web/session/restores.js";
 import { same, test } from "../suite.js";
+import { load } from "../vectors.js";
 
 const lostTime = { backupAtMs: 1000, restoredAtMs: 2000 };
 
@@ -50,9 +51,12 @@ test("restores: two ticks of a removed device cause one line if there is a furth
     const entries = [
         { chat: "bob" }, { chat: "bob" }, { chat: "carol" }, { chat: "unknown" }, { chat: "~hens" },
         { chat: "~early", atMs: 1 }, { chat: "~listed", origin: ["1", "1", 1] }, { chat: "~again", wasDelivered: true },
+        { chat: "~linked", origin: undefined },
     ].map((fields, key) => ({ ...own, key, message: `${key}`, ...fields }));
     await markOrphans(state, history(entries));
     same(takeLines(state), ["bob", "unknown", "~hens"]);
+    const sample = await load("../released/records/browser-judged-orphans");
+    same(state.self.judgedOrphans, sample.judgedOrphans);
     list(state, "alice", 1n, 5n);
     await markOrphans(state, history(entries));
     same(takeLines(state), []);

@@ -21,6 +21,14 @@ package struct Resends {
         }
     }
 
+    /// The last search for removed devices' messages with two ticks.
+    private struct Judged: Codable {
+        let ends: [Int64]
+        let listed: [String]
+        /// Each lost time, removed device and conversation that causes no further line.
+        var keys: Set<String> = []
+    }
+
     static let sent: Int = Message.Status.sent.rawValue
     static let failed: Int = Message.Status.failed.rawValue
     private static let loss: Message.Loss = Message.Loss(reason: .restored, readers: [])
@@ -163,21 +171,22 @@ package struct Resends {
     package func warnOfOrphans(
         within times: [ClosedRange<Int64>], listed: [DeviceID], hasSeveralDevices: (String) -> Bool
     ) throws {
-        let before: Set<String> = try history.value(Set<String>.self, named: Resends.judgedName) ?? []
-        var judged: Set<String> = []
+        let before: Judged = try history.value(Judged.self, named: Resends.judgedName) ?? Judged(ends: [], listed: [])
+        var judged: Judged = Judged(ends: times.map(\.upperBound), listed: listed.map { "\($0)" })
+        // No index serves the search, so it runs only after a change.
+        guard !times.isEmpty, judged.ends != before.ends || judged.listed != before.listed else { return }
         for time in times {
             for row in try delivered(within: time, isLocal: false) {
-                let chat: String = row["conversation"]
-                let stream: String = row["sentOn"] ?? ""
-                if stream == Resends.deliveredBefore { continue }
-                if listed.contains(where: { stream.hasPrefix("\($0):") }) { continue }
-                let device: Substring = stream.prefix(while: { $0 != ":" })
+                // A message from a chat backup names no device.
+                guard let stream = row["sentOn"] as String?, stream != Resends.deliveredBefore else { continue }
+                let (device, chat): (String, String) = (String(stream.prefix { $0 != ":" }), row["conversation"])
                 let key: String = "\(time.upperBound) \(device) \(chat)"
-                guard judged.insert(key).inserted, !before.contains(key) else { continue }
+                guard !judged.listed.contains(device), judged.keys.insert(key).inserted, !before.keys.contains(key)
+                else { continue }
                 if hasFurtherDevices(in: chat, hasSeveralDevices) { try warn(in: chat) }
             }
         }
-        if judged != before { try history.setValue(judged.sorted(), named: Resends.judgedName) }
+        try history.setValue(judged, named: Resends.judgedName)
     }
 
     /// Returns whether the message has got the mark.
