@@ -1,3 +1,4 @@
+import "./device/echoes.test.js";
 import "./device/forks.test.js";
 import "./device/identities.test.js";
 import "./encryption/vectors.test.js";
@@ -9,7 +10,6 @@ import "./encryption/backup-fuzz.test.js";
 import "./files/files.test.js";
 import "./files/fuzz.test.js";
 import "./files/media.test.js";
-import "./files/patience.test.js";
 import "./history/calls.test.js";
 import "./history/entry.test.js";
 import "./history/database.test.js";

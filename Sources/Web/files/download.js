@@ -45,7 +45,8 @@ export async function fetchStored(api, id, length, options) {
     const response = await api.send("GET", `media/${toBase64Url(id)}`, options);
     if (response.ok) return readUpTo(response, length);
     const { error } = await response.json().catch(() => ({}));
-    throw new Refusal(error?.code ?? "UNAVAILABLE", error?.text ?? "no answer");
+    const retryAfterMs = 1000 * Number(response.headers.get("Retry-After")) || 0;
+    throw new Refusal(error?.code ?? "UNAVAILABLE", error?.text ?? "no answer", { retryAfterMs });
 }
 
 /**

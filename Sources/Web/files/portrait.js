@@ -3,6 +3,7 @@ import { Refused } from "../encryption/refused.js";
 import { redraw, withPixels } from "./canvas.js";
 import { fetchStored } from "./download.js";
 import { keepFile, keptFile } from "./file-cache.js";
+import { patiently } from "./patience.js";
 
 // See "Pictures of people and groups" on the page of the client protocol. They are not encrypted.
 
@@ -22,7 +23,7 @@ export const makePortrait = (photo) => withPixels(photo, (picture) => {
 /** @param {import("../api/api.js").Api} api @param {Uint8Array} id */
 export async function loadPortrait(api, id) {
     const kept = await keptFile(id);
-    const stored = kept ?? await fetchStored(api, id, bytesMax);
+    const stored = kept ?? await patiently(() => fetchStored(api, id, bytesMax));
     if (!await hasId(blobSource(stored), id)) throw new Refused("tampered", "this is another picture");
     if (!kept) await keepFile(id, stored);
     // Browsers recognize the other formats of pixels by themselves, but never take this for SVG or HTML.

@@ -1,12 +1,11 @@
 import { chunkBytes } from "../encryption/file.js";
 import { safeType } from "./kinds.js";
+import { patiently } from "./patience.js";
 import { rangeOf, readRange, streamPrefix } from "./ranges.js";
-import { isPassing } from "./upload.js";
 
 /** An answer is short after a jump, so that playing begins soon. It grows while the player reads on. */
 const chunksMin = 4;
 const chunksMax = 16;
-const attemptsMax = 4;
 /** Less than the worker waits for an answer. */
 const heldSecondsMax = 30;
 /** WebKit takes a shorter answer for the end of the file. Others ask again, so their worker may rest in between. */
@@ -40,7 +39,8 @@ export function openStream(api, file, { player, signal, fail }) {
         const end = Math.min(range.end, (Math.floor(start / chunkBytes) + chunks) * chunkBytes);
         next = end;
         try {
-            const bytes = await patiently(() => readRange(api, file, { start, end }, signal));
+            const bytes = await patiently(() => readRange(api, file, { start, end }, signal),
+                { isWanted: () => !signal.aborted });
             const last = (needsWholeRange ? range.end : end) - 1;
             const rest = end <= last ? `bytes=${end}-${last}` : undefined;
             return answer({ to: question, status: 206, bytes, rest, headers: {
@@ -63,17 +63,5 @@ async function untilStarving(player) {
     for (let seconds = 0; seconds < heldSecondsMax; seconds++) {
         await new Promise((resolve) => setTimeout(resolve, 1000));
         if (player.readyState < player.HAVE_FUTURE_DATA) return;
-    }
-}
-
-/** @param {() => Promise<Uint8Array>} read */
-async function patiently(read) {
-    for (let attempt = 1; ; attempt++) {
-        try {
-            return await read();
-        } catch (error) {
-            if (!isPassing(error) || attempt === attemptsMax) throw error;
-            await new Promise((resolve) => setTimeout(resolve, 250 * 2 ** attempt));
-        }
     }
 }

@@ -4,6 +4,21 @@ from . import photos
 from .world import same
 
 SHOWS_PHOTO = "document.querySelector('.photo img')?.naturalWidth === 80"
+PHOTO_STATE = """() => {
+    const all = (selector) => [...document.querySelectorAll(selector)];
+    return {
+        problems: all(".problem, .note, .banner").map((part) => part.textContent).filter(Boolean),
+        images: all(".photo img").map(({ src, complete, naturalWidth }) => [src.slice(0, 5), complete, naturalWidth]),
+        messages: all(".msg").map((part) => part.textContent),
+    };
+}"""
+
+
+def see_photo(tab, whose):
+    try:
+        tab.until(SHOWS_PHOTO)
+    except AssertionError as error:
+        raise AssertionError(f"no photo on {whose}: {tab.page.evaluate(PHOTO_STATE)}") from error
 
 
 def test_sign_up_and_reload(world):
@@ -44,7 +59,7 @@ def test_a_photo_and_a_second_device(world):
     mira.open_chat(jonas.name)
     mira.see(".tray li")
     mira.tell(jonas, "This is Wilma")
-    jonas.until(SHOWS_PHOTO)
+    see_photo(jonas, "the reader's page")
     photos.check_cleaned(photos.newest_file(jonas), photo)
 
     second = world.visit(mira.name).log_in()
@@ -56,7 +71,7 @@ def test_a_photo_and_a_second_device(world):
     second.see(".row", "This is Wilma")
     second.open_chat(jonas.name)
     second.see(".msg", "This is Wilma")
-    second.until(SHOWS_PHOTO)
+    see_photo(second, "the second device")
     second.page.reload()
     second.tell(jonas, "From the second")
     mira.open_chat(jonas.name)

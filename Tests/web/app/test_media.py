@@ -181,6 +181,21 @@ def test_an_album_and_the_gallery(world):
     mira.see_no(".viewer")
 
 
+def test_a_photo_comes_by_itself_after_an_outage(world):
+    mira, jonas = world.pair()
+    # It is wider than its preview.
+    path = world.folder / "wide.png"
+    Image.new("RGB", (640, 480), "teal").save(path)
+    outage = {"error": {"code": "UNAVAILABLE", "text": "no owner answers"}}
+    mira.page.route("**/v1/media/*", lambda route: route.fulfill(status=503, json=outage))
+    jonas.attach(path)
+    jonas.say("")
+    mira.see(".photo .problem:not(:empty)")
+    mira.page.unroute("**/v1/media/*")
+    mira.until("document.querySelector('.photo img').naturalWidth === 640")
+    mira.see_no(".photo .problem:not(:empty)")
+
+
 def test_a_video_plays_in_parts(world):
     mira, jonas = world.pair(has_worker=True)
     path = world.folder / "noise.webm"

@@ -190,6 +190,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/files/metadata.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/files/patience.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/files/portrait.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/files/prepare.js"

@@ -2,9 +2,10 @@ import { icon, make, showBlob } from "../../elements/make.js";
 import { fileLabel } from "../../elements/parts.js";
 import { isRarePicture } from "../../files/description.js";
 import { isVisual, kindOf } from "../../files/kinds.js";
+import { isPassing } from "../../files/upload.js";
 import { t } from "../../languages/text.js";
 import { size } from "../../wording/words.js";
-import { explainFile, keyOf, loadPicture, nameOf, previewBlob, save, Unreadable } from "./file-loading.js";
+import { keyOf, loadPicture, nameOf, previewBlob, save, showProblem, Unreadable } from "./file-loading.js";
 import { drawSentSound } from "./sound.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
@@ -50,9 +51,9 @@ export function drawFile(home, item) {
     /** @type {Attempt} */
     const attempt = (act) => {
         problem.replaceChildren();
-        return act().catch((error) => problem.replaceChildren(explainFile(error)));
+        return act().catch((error) => showProblem(problem, error));
     };
-    if (isTile(file)) return make("div", {}, drawTile(home, item, attempt), problem);
+    if (isTile(file)) return make("div", {}, drawTile(home, item, attempt, problem), problem);
     const click = () => attempt(() => save(home, file));
     const kind = kindOf(file);
     if (kind === "voice" || kind === "sound") return drawSentSound(home, item);
@@ -65,14 +66,23 @@ export function drawFile(home, item) {
             make("span", { class: "small soft num" }, size(file.size)), problem));
 }
 
-/** @param {Home} home @param {Item} item @param {Attempt} attempt */
-function drawTile(home, item, attempt) {
+/** @param {Home} home @param {Item} item @param {Attempt} attempt @param {HTMLElement} problem */
+function drawTile(home, item, attempt, problem) {
     const file = /** @type {NamedFile} */ (item.file);
     const name = nameOf(file);
     const isVideo = kindOf(file) === "video";
     const image = make("img", { alt: "", width: 800, height: 600, error: () => image.removeAttribute("src") });
     if (file.preview) showBlob(image, previewBlob(file.preview));
-    const load = () => loadPicture(home, file).then((blob) => showBlob(image, blob), (error) => {
+    const isWanted = () => image.isConnected;
+    const tell = (/** @type {unknown} */ error) => showProblem(problem, error);
+    /** @returns {Promise<void>} */
+    const load = () => loadPicture(home, file, { isWanted, tell }).then((blob) => {
+        problem.replaceChildren();
+        showBlob(image, blob);
+    }, (error) => {
+        if (isPassing(error) && isWanted()) {
+            home.addEventListener("online", () => isWanted() && attempt(load), { once: true });
+        }
         if (!(error instanceof Unreadable)) throw error;
         unreadable.add(keyOf(file));
         home.note();

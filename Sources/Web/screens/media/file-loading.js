@@ -2,15 +2,19 @@ import { make } from "../../elements/make.js";
 import { Refused } from "../../encryption/refused.js";
 import { safeName } from "../../files/file-name.js";
 import { unknownType } from "../../files/kinds.js";
+import { patiently } from "../../files/patience.js";
 import { t } from "../../languages/text.js";
 import { explain, fileName } from "../../wording/words.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {import("../../history/body.js").NamedFile} NamedFile */
+/** @typedef {import("../../files/patience.js").Patience} Patience */
 
 /** A browser needs some time to begin with saving. */
 const savingMs = 60_000;
 const loadedMax = 60;
+/** The sum of all pauses for a picture. Its place tells of the failure meanwhile. */
+const pausesMaxMs = 300_000;
 
 /**
  * The latest pictures, so that a message that is drawn again does not decrypt its own again.
@@ -37,8 +41,21 @@ export function explainFile(error) {
     return error instanceof Refused ? t("This is not the file that its message describes.") : explain(error);
 }
 
+/** @param {HTMLElement} alert A screen reader would read the same text again. @param {unknown} error */
+export function showProblem(alert, error) {
+    const text = explainFile(error);
+    if (alert.textContent !== text) alert.textContent = text;
+}
+
+/** @param {Home} home @param {NamedFile} file @param {Patience} [patience] */
+export const loadFile = (home, file, patience) => patiently(() => home.client.loadFile(file), patience);
+
+/** @param {Home} home @param {NamedFile} file @param {Patience} patience */
+export const loadPicture = (home, file, patience) =>
+    patiently(() => tryPicture(home, file), { pausesMaxMs, ...patience });
+
 /** @param {Home} home @param {NamedFile} file */
-export function loadPicture(home, file) {
+function tryPicture(home, file) {
     const key = keyOf(file);
     const picture = loaded.get(key) ?? home.client.loadFile(file).then(checkPicture);
     loaded.set(key, picture);
@@ -58,7 +75,7 @@ export function checkPicture(blob) {
 
 /** @param {Home} home @param {NamedFile} file */
 export async function save(home, file) {
-    saveAs(nameOf(file), [await home.client.loadFile(file)], unknownType);
+    saveAs(nameOf(file), [await loadFile(home, file)], unknownType);
 }
 
 /** @param {string} name @param {BlobPart[]} parts @param {string} type */

@@ -3,7 +3,7 @@ import { fill, make, showBlob, tool } from "../../elements/make.js";
 import { isVisual, kindOf } from "../../files/kinds.js";
 import { t } from "../../languages/text.js";
 import { clock, dayName } from "../../wording/words.js";
-import { explainFile, loadPicture, nameOf, previewBlob, save } from "./file-loading.js";
+import { loadPicture, nameOf, previewBlob, save, showProblem } from "./file-loading.js";
 import { playFile } from "./playback.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
@@ -144,7 +144,10 @@ class Gallery {
         } else {
             const image = make("img", { alt: name, src: poster });
             this.#frame.replaceChildren(image);
-            loadPicture(home, file).then((blob) => showBlob(image, blob), fail);
+            loadPicture(home, file, { isWanted: () => !signal.aborted, tell: fail }).then((blob) => {
+                if (!signal.aborted) this.#problem.replaceChildren();
+                showBlob(image, blob);
+            }, fail);
         }
         this.#drawAround();
         this.#reel.reach(key - 1).then(() => this.#drawAround(), fail);
@@ -171,7 +174,7 @@ class Gallery {
 
     /** @param {unknown} error */
     #fail(error) {
-        this.#problem.textContent = explainFile(error);
+        showProblem(this.#problem, error);
     }
 }
 

@@ -2,7 +2,7 @@ import { Refusal } from "../../api/api.js";
 import { Refused } from "../../encryption/refused.js";
 import { keptFile } from "../../files/file-cache.js";
 import { openStream } from "../../files/stream.js";
-import { Unreadable } from "./file-loading.js";
+import { loadFile, Unreadable } from "./file-loading.js";
 
 /**
  * @typedef {object} Playback
@@ -23,7 +23,7 @@ const wholeBytesMax = 4_000_000;
  */
 export async function playFile(home, file, playback) {
     const { player, signal, fail } = playback;
-    const playWhole = () => home.client.loadFile(file)
+    const playWhole = () => loadFile(home, file, { isWanted: () => !signal.aborted })
         .then((blob) => playBlob(blob, playback), (error) => void (signal.aborted || fail(error)));
     const isWhole = file.size <= wholeBytesMax || !navigator.serviceWorker?.controller || await keptFile(file.id);
     if (signal.aborted) return;
