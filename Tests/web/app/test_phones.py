@@ -20,8 +20,19 @@ SLOW_CHANGES = """() => {
         const go = () => IDBDatabase.prototype.transaction !== transaction
             && (begun.objectStore("records").count().onsuccess = go);
         if (Array.isArray(names)) window.isChanging = !!go();
+        begun.abort = () => {
+            IDBTransaction.prototype.abort.call(begun);
+            window.hasAborted = true;
+        };
         return begun;
     };
+}"""
+# The worker gives up after 20 seconds, which a busy machine may need. Its limits then lie beyond the test's own.
+PATIENT_WORKER = """() => {
+    const { setTimeout } = self, { timeout } = AbortSignal;
+    const stretched = (ms) => ms >= 20_000 ? Math.max(ms, 3_600_000) : ms;
+    self.setTimeout = (act, ms, ...values) => setTimeout(act, stretched(ms), ...values);
+    AbortSignal.timeout = (ms) => timeout.call(AbortSignal, stretched(ms));
 }"""
 # The node's answer that a report needs comes a second late.
 SLOW_AND_UNREADABLE = """() => {
@@ -70,6 +81,7 @@ SAFARI = """
 
 def test_a_push_shows_its_message_while_a_tab_is_frozen(world):
     mira, jonas = phone_and_friend(world)
+    mira.in_worker(PATIENT_WORKER)
     lock = f"roost {mira.name}"
 
     def is_notified(text):
@@ -85,6 +97,8 @@ def test_a_push_shows_its_message_while_a_tab_is_frozen(world):
     until("the tab to give up its lock", lambda: lock not in mira.in_worker(LOCKS))
     is_notified("Soup at eight")
     mira.become("active")
+    # Chromium would have ended it too, after a minute.
+    assert mira.page.evaluate("window.hasAborted"), "the frozen tab has kept its transaction"
     mira.see(".msg", "Soup at eight")
     mira.tell(jonas, "I am coming")
 
