@@ -115,6 +115,32 @@ def test_a_message_that_a_disk_has_lost_names_no_deleted_account(acquainted, per
     wait_for("the message", lambda: text in output())
 
 
+def test_the_author_hears_of_a_destroyed_group_message_without_its_echo(acquainted):
+    node, alice, _ = acquainted()
+    finish(build.ROOST, "chat", "alice", input="/group Team bob\n", env=alice.environment)
+    alice.roost("send", "team", "first")
+    [segment] = node.folder.glob("data/log/*.segment")
+    before = len(segment.read_bytes().rstrip(b"\0"))
+    alice.roost("send", "team", base64.b64encode(nodes.RANDOM.randbytes(9000)).decode())
+    # Whether the echo comes before `send` exits is a race. So it comes in any case, and the device forgets it.
+    last = "id = (SELECT max(id) FROM message WHERE isLocal)"
+    listener, _ = alice.start("listen")
+    wait_for("the echo", lambda: alice.sql(f"SELECT 1 FROM message WHERE {last} AND number NOT NULL"))
+    listener.kill()
+    listener.wait()
+    unplaced = "stream = NULL, number = NULL, origin = sentOn, originNumber = sentNumber"
+    alice.sql(f"UPDATE message SET {unplaced} WHERE {last}")
+    node.kill(signal.SIGTERM)
+    content = segment.read_bytes()
+    part = content[before + 6000:before + 6020]
+    segment.write_bytes(content.replace(part, bytes([part[0] ^ 1]) + part[1:]))
+    restart(node)
+
+    lost = alice.first("notDelivered")
+    assert (lost["loss"], lost["readers"]) == ("dropped", ["bob"])
+    assert alice.sql("SELECT id FROM message WHERE loss NOT NULL") == alice.sql(f"SELECT id FROM message WHERE {last}")
+
+
 @pytest.mark.parametrize("is_given_out", [False, True])
 def test_a_deleted_account_is_named_once_the_nodes_have_said_so(acquainted, person, is_given_out):
     node, alice, _ = acquainted()

@@ -33,6 +33,14 @@ export function incomingOf(state, frame) {
     return { place, device, to, kind, lifetimeS, lostFrom, body, isEarly: !state.isListed };
 }
 
+/**
+ * Messages to groups and to oneself come back to the device that has sent them.
+ *
+ * @param {State} state
+ * @param {Incoming} incoming
+ */
+const isEcho = (state, { place, device }) => place.author === state.user && device === state.own.device;
+
 /** @param {State} state @param {any} frame */
 export async function receive(state, frame) {
     const incoming = incomingOf(state, frame);
@@ -43,6 +51,8 @@ export async function receive(state, frame) {
     const held = state.held.all.map((waiting) => waiting.incoming);
     const isBehind = !state.isListed || held.some((other) => queueOf(other) === queueOf(incoming));
     if (!isBehind && !asksFirst(state, incoming)) return open(state, incoming);
+    // A receipt must not overtake an echo: the history would take that for destroyed.
+    if (!incoming.kind && isEcho(state, incoming)) state.updates.push({ type: "returned", place });
     if (held.length < heldMax && held.filter((other) => other.place.author === place.author).length < heldOfAuthorMax) {
         const id = state.takeId();
         return state.held.set(id, { id, incoming });
@@ -97,7 +107,7 @@ export async function openHeld(state, fetched) {
 
 /** @param {State} state @param {Incoming} incoming @returns {Promise<void>} */
 async function open(state, incoming) {
-    const { to, kind, body, place, device, lostFrom } = incoming;
+    const { to, kind, body, place, lostFrom } = incoming;
     // A message that was left out of a group names its author.
     const endsGap = kind === "EXPIRED" && lostFrom > 0 && isGroup(to) === isGroup(place.author);
     // Not earlier: the person's `read` covers all that has arrived.
@@ -108,10 +118,7 @@ async function open(state, incoming) {
         return undefined;
     }
     if (isGroup(to) && kind === "GROUP_EVENT") return takeEvent(state, incoming);
-    // Messages to groups and to oneself come back to the device that has sent them.
-    if (place.author === state.user && device === state.own.device) {
-        return void state.updates.push({ type: "returned", place });
-    }
+    if (isEcho(state, incoming)) return void state.updates.push({ type: "returned", place });
     if (isGroup(to) && body[0] === formats.devices) return outdate(state, place.author);
     if (isGroup(to) && noteOf(body) >= 0) return takeWarning(state, incoming);
     if (wasBlocked(state, incoming)) {

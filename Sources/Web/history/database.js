@@ -14,6 +14,8 @@ import { goneKey } from "./witness.js";
 /** @typedef {import("./entry.js").Entry} Entry */
 
 const stores = ["records", "entries", "chats", "undo", "tasks", "sources", "payloads"];
+/** @param {any} update */
+const hasLosses = (update) => update.receipt?.expired?.length;
 /** The sent files that are kept to upload them again. The oldest ones go first. */
 const sourceBytesMax = 256 * 1024 * 1024;
 
@@ -97,10 +99,15 @@ export class Database {
      * @param {Map<string, any>} records
      * @param {import("./changes.js").Update[]} updates
      */
-    save(records, updates) {
+    async save(records, updates) {
+        // A transaction would end while the file loads. Without the file, only the guess is missing.
+        const late = updates.some(hasLosses) && await import("./destroyed.js").catch(() => {});
         return this.change(async (changes, transaction) => {
             if (await this.#isReplacedIn(transaction.objectStore("records"))) throw new Error("another tab leads");
-            for (const update of updates) await changes.apply(update);
+            for (const update of updates) {
+                if (late && hasLosses(update)) await late.takeLosses(changes, transaction, update);
+                else await changes.apply(update);
+            }
             for (const [key, record] of records) {
                 if (record) transaction.objectStore("records").put(record, key);
                 else transaction.objectStore("records").delete(key);

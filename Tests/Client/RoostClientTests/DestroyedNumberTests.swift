@@ -4,6 +4,35 @@ import RoostEncryption
 import Testing
 
 struct DestroyedNumberTests {
+    private struct Change: Codable {
+        let draft: Int
+        let conversation: String
+        let target: Int64
+        let sentOn: String
+        let number: Int
+    }
+
+    @Test func `a destroyed change without an echo causes one line, and uses up its number`() throws {
+        let history: TestHistory = try TestHistory()
+        let id: Int64 = try history.write("behind the change", to: TestHistory.group)
+        try history.handOver()
+        try history.sent(1)
+        let stream: String = "\(TestHistory.key.device):\(TestHistory.key.stream)"
+        let change: Change = Change(draft: 9, conversation: TestHistory.group, target: id, sentOn: stream, number: 0)
+        try history.run { try $0.setValue([change], named: "unmarkedSends") }
+        let run = try #require(NumberRuns.Run(from: 5, upTo: 5))
+        for reader in ["bob", "carol"] {
+            let receipt = StreamReceipt(
+                reader: try #require(Address(reader)), key: StreamKey(device: 0x5f0c_2a91_d3e4_b687, stream: 77),
+                deliveredUpTo: 0, readUpTo: 0, expired: NumberRuns([run]))
+            try history.run { try $0.receive(receipt) }
+        }
+        let messages: [RoostClient.Message] = try history.messages()
+        #expect(messages.count == 2)
+        #expect(messages.first?.status == .sent)
+        #expect(messages.last?.note == .changeLost)
+    }
+
     @Test func `a group's destroyed number is not taken for the author's own`() throws {
         let history = try TestHistory()
         let run = try #require(NumberRuns.Run(from: 1, upTo: 1))

@@ -66,14 +66,18 @@ class ScenarioDevice {
         switch (event) {
             case "write": return own({ type: "text", text: a, lifetimeS: (await this.chat(chat))?.lifetimeS });
             case "set": return own({ type: "lifetime", lifetimeS: Number(b) });
-            case "sent": {
+            case "sent":
+            case "unechoed": {
                 const [id, origin] = [numberOf(a), [device, "1", numberOf(a)]];
                 return [
                     { type: "progress", id, fields: { message: idOf(a), origin } },
                     { type: "sent", id, sentAtMs: this.nowMs }, { type: "progress", id, fields: { tick: ticks.sent } },
-                    ...(chat === group
-                        ? [{ type: "returned", place: { chat, origin, received: origin, atMs: this.nowMs } }] : []),
+                    ...(chat === group && event === "sent" ? await this.updatesOf("echo", chat, [a]) : []),
                 ];
+            }
+            case "echo": {
+                const origin = [device, "1", numberOf(a)];
+                return [{ type: "returned", place: { chat, origin, received: origin, atMs: this.nowMs } }];
             }
             case "copy": return this.arrival(chat, user, a, { type: "text", text: a });
             case "again": {
@@ -306,6 +310,26 @@ if (typeof document !== "undefined") {
             same((await database.entries("carol")).map(({ fileState }) => fileState), ["gone"]);
         } finally {
             database.close();
+        }
+    });
+
+    test("a destroyed change without an echo causes one line, and uses up its number", async () => {
+        await Database.delete(account.user);
+        const device = new ScenarioDevice(await Database.open(account));
+        const after = async (/** @type {string} */ lines) => {
+            for (const line of lines.split(",")) await device.play(line.split(" "));
+            return (await device.lookUp(["lines", "group"]))?.[0];
+        };
+        try {
+            await after("write group m1,sent group m1");
+            const content = { type: "deletion", about: new Uint8Array(16) };
+            const message = { chat: group, author: account.user, atMs: startMs, id: 2, content };
+            await device.database.save(new Map(), [{ type: "message", message }]);
+            await after("unechoed group m2,write group m3,unechoed group m3");
+            const lines = await after("destroyed group bob 5 5,destroyed group carol 5 5");
+            same(lines, "m1: sent | m3: sent | (changeLost)");
+        } finally {
+            device.database.close();
         }
     });
 

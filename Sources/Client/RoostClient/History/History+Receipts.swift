@@ -10,6 +10,10 @@ extension History {
     /// Takes the position of a person in a stream of this account.
     package func receive(_ receipt: StreamReceipt) throws {
         let stream: StatementArguments = [receipt.reader.text, receipt.key.column]
+        if !receipt.expired.isEmpty {
+            try DestroyedNumbers(self).assign(receipt)
+            try UnmarkedSends(self).receive(receipt)
+        }
         for run in receipt.expired.runs { try noteDropped(run, on: receipt.key, for: receipt.reader.text) }
         try raise(stream, deliveredUpTo: receipt.deliveredUpTo, readUpTo: receipt.readUpTo)
     }

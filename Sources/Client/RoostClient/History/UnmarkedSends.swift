@@ -76,11 +76,32 @@ struct UnmarkedSends {
             try take { $0.draft == draft }
             guard code == .unknownUser, let entry = try history.outbox(where: "draft = ?", [draft]).first else { break }
             if case .fileRequest(let file) = entry.content { return (file, entry.conversation) }
-        case .receipt(let receipt) where !receipt.expired.isEmpty:
-            for send in try take(where: { $0.isLost(in: receipt) }) { try handleLoss(of: send) }
         default: break
         }
         return nil
+    }
+
+    func receive(_ receipt: StreamReceipt) throws {
+        for send in try take(where: { $0.isLost(in: receipt) }) { try handleLoss(of: send) }
+    }
+
+    func sends(to group: String) throws -> [DestroyedNumbers.Send] {
+        var sends: [DestroyedNumbers.Send] = []
+        for send in try all() where send.conversation == group {
+            guard let number = send.number else { continue }
+            let isSent: Bool = try history.outbox(where: "draft = ?", [send.draft]).isEmpty
+            sends.append(
+                DestroyedNumbers.Send(
+                    name: .change(draft: send.draft), sentOn: send.sentOn, number: number, place: send.numberInGroup,
+                    isOpen: isSent && send.numberInGroup == nil))
+        }
+        return sends
+    }
+
+    func place(_ draft: UInt64, at numberInGroup: Int64) throws {
+        guard var send = try all().first(where: { $0.draft == draft }) else { return }
+        send.numberInGroup = numberInGroup
+        try put(send)
     }
 
     /// A reader will not open these messages.

@@ -1,0 +1,78 @@
+import { ticks } from "./ticks.js";
+import { result } from "./transaction.js";
+
+// Finds the sends to which a receipt with a group's numbers refers, if a disk has destroyed their echoes too. Receipts
+// come after the backlog, so the other echoes are in. A guess gives no tick, because its number is lost.
+
+/** @typedef {import("./entry.js").Entry} Entry */
+/** @typedef {[from: number, upTo: number]} Run */
+
+/**
+ * Takes a receipt with `expired`. Each new number goes to the oldest send without an echo whose neighbours allow it.
+ *
+ * @param {import("./changes.js").Changes} changes
+ * @param {IDBTransaction} transaction
+ * @param {any} update
+ */
+export async function takeLosses(changes, transaction, { receipt }) {
+    const guesses = await guess(changes.store, transaction, receipt);
+    await changes.apply({ type: "receipt", receipt });
+    for (const place of guesses) await changes.own.returned(place);
+    if (guesses.length > 0) await changes.own.takeReceipt(receipt);
+}
+
+/**
+ * @param {import("./store.js").Store} store
+ * @param {IDBTransaction} transaction
+ * @param {any} receipt It is not stored yet.
+ * @returns {Promise<import("./entry.js").Place[]>} What the echoes would have said.
+ */
+async function guess(store, transaction, { device, stream, expired }) {
+    const chat = `~${BigInt(device).toString(16).padStart(16, "0")}`;
+    if (!(await store.has(chat))) return [];
+    const payloads = transaction.objectStore("payloads");
+    /** @type {Entry[]} */
+    const all = [
+        ...await result(transaction.objectStore("entries").index("chat").getAll(IDBKeyRange.bound([chat], [chat, []]))),
+        ...(await result(payloads.get(["unmarked"]))) ?? [],
+    ].filter((send) => send.chat === chat && (send.id || send.tick));
+    /** @type {import("./marks.js").Receipts[]} */
+    const earlier = await result(payloads.getAll(IDBKeyRange.bound(["receipts", device], ["receipts", device, []])));
+    const lost = earlier.flatMap((receipts) => [...receipts.values()]).flatMap(({ dropped }) => dropped);
+    /** @type {Run[]} */
+    const runs = expired.map((/** @type {any} */ { from, upTo }) => [Number(from), Number(upTo)]);
+    const used = [...lost, ...all.flatMap(({ received }) => (received ? [only(received[2])] : []))];
+    const sends = all.filter(({ id }) => id).sort((a, b) => Number(a.id) - Number(b.id));
+    // A number that is lost may itself be a guess.
+    const places = sends.map(({ received }) => (received && !isIn(received[2], lost) ? received[2] : undefined));
+    const inGroup = Object.keys((await store.chat(chat)).stored).at(-1)?.split(" ")[1] ?? stream;
+    const guesses = [];
+    let before = 0;
+    for (const [index, { author, atMs, againAtMs, origin, received, tick, loss }] of sends.entries()) {
+        before = places[index] ?? before;
+        if (tick !== ticks.sent || !origin || received || loss) continue;
+        const n = lowest(runs, before, used);
+        if (n >= (places.slice(index).find(Boolean) ?? Infinity)) continue;
+        used.push(only(n));
+        /** @type {import("./entry.js").Address} */
+        const address = [device, inGroup, n];
+        guesses.push({ chat, author, atMs: againAtMs ?? atMs, origin, received: address });
+    }
+    return guesses;
+}
+
+/** @param {Run[]} runs @param {number} above @param {Run[]} used @returns {number} Infinity if none is left. */
+function lowest(runs, above, used) {
+    for (const [from, upTo] of runs) {
+        let n = Math.max(from, above + 1);
+        for (const run of used.sort((a, b) => a[0] - b[0])) if (run[0] <= n && n <= run[1]) n = run[1] + 1;
+        if (n <= upTo) return n;
+    }
+    return Infinity;
+}
+
+/** @param {number} n @returns {Run} */
+const only = (n) => [n, n];
+
+/** @param {number} n @param {Run[]} runs */
+const isIn = (n, runs) => runs.some(([from, upTo]) => from <= n && n <= upTo);
