@@ -86,8 +86,8 @@ export function writeHistory(entries, chats) {
     let bytes = 0;
     for (const entry of [...entries].reverse()) {
         const saved = savedOf(entry);
-        // Earlier releases can show neither events nor losses from this file.
-        if (!saved?.content || saved.loss) continue;
+        // Earlier releases can show neither events nor this reason.
+        if (!saved?.content || saved.loss?.reason === "restored") continue;
         bytes += saved.content.length + 200;
         if (bytes > bytesMax) break;
         messages.push({ ...saved, unread: undefined });

@@ -326,6 +326,29 @@ if (typeof document !== "undefined") {
         });
     });
 
+    test("a new device gets a lost message with its mark, which no receipt ends", async () => {
+        const chat = "~5f0c2a91d3e4b687";
+        const loss = { reason: /** @type {const} */ ("leftOut"), readers: ["jonas"] };
+        let file = new Blob();
+        await withDatabase(async (database) => {
+            await save(database, [1, 2].map((n) => received(n, {}, { chat, author: account.user })));
+            const [first, second] = await database.entries(chat);
+            await database.change(async (changes) => {
+                await changes.amend(first.key, { loss });
+                await changes.amend(second.key, { loss: { reason: "restored", readers: [] } });
+            });
+            file = await database.exportHistory();
+        });
+        await withDatabase(async (database) => {
+            await database.importHistory(file);
+            const read = [{ upTo: 9, members: 3 }];
+            const receipt = { group: chat, members: 3, delivered: read, read };
+            await save(database, [{ type: "groupReceipt", receipt }]);
+            same((await database.entries(chat)).map((entry) => [entry.text, entry.tick, entry.loss]),
+                [["message 1", ticks.sent, loss]]);
+        });
+    });
+
     test("a database from before the encryption keeps its history and sends no plain body", async () => {
         await Database.delete(account.user);
         const old = await openDatabase("roost mira", 1);
