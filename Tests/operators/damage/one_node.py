@@ -202,6 +202,8 @@ class OneNode(Trial):
                 eventually(is_kept, path, content)
         if Fact(SENDER, "the account") not in missing:
             self.story.expect_told(self.node, [fact for fact in missing if self.can_be_reported(fact, missing)])
+            if any(isinstance(fact, Message) and Fact(fact.owner, "the account") in missing for fact in missing):
+                self.story.expect_lost_time(self.node)
         # The node rewinds after a loss of unknown records, even if nobody needs them.
         self.expect_service(self.node, missing, has_loss=not self.has_heads)
         before = self.site.indexes()

@@ -248,6 +248,11 @@ class Story:
             assert not untold, f"the sender is not told of {untold}: {receipts}"
         eventually(is_told)
 
+    def expect_lost_time(self, node):
+        """No receipt comes for the messages to a lost account. After a rewind, their sender asks."""
+        with eventually(Device, node, self.tokens[SENDER]) as device:
+            assert device.received("welcome")[0].get("lostTimes"), "the sender hears of no lost time"
+
 
 def deliver(device, to, stream, number, body):
     """Sends until the answer is final."""

@@ -222,6 +222,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/history/database.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/history/destroyed.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/history/entry.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/history/fate.js"

@@ -272,9 +272,16 @@ struct DamagedRecordTests {
         #expect(world.cluster.logged[0]?.contains { if case .bundle = $0 { true } else { false } } == false)
     }
 
-    @Test func `a single owner names the account of a damaged bundle`() throws {
-        var world = try world(nodes: 1, isIdle: true)
+    @Test(arguments: [0, 3])
+    func `a single owner names the account of a damaged bundle, and rewinds if messages waited`(count: Int) throws {
+        var world = try World(nodes: 1, inside: 0)
+        if count > 0 { world.send(count) }
+        try world.rest()
         world.cluster.damage(world.slot, on: 0) { if case .bundle = $0 { true } else { false } }
+        #expect((world.cluster.rewinds > 0) == (count > 0))
+        if count > 0 { try world.cluster.rewind() }
+        world.cluster.wait(milliseconds: 1000)
         #expect(world.cluster.losses.map(\.accounts) == [[Address(world.bob)]])
+        #expect(world.cluster.losses.allSatisfy { $0.unknownSlots.isEmpty } && world.counts.slotsQuarantined == 0)
     }
 }

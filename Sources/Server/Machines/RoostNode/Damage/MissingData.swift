@@ -18,7 +18,9 @@ package struct MissingData: Sendable {
         var parts: [DamagedBytes] = []
         var messages: [Message] = []
         /// Those whose bundles are unreadable.
-        var accounts: [Address] = []
+        private(set) var accounts: [Address] = []
+        /// Whether messages have waited in those bundles, which alone named their senders.
+        private var hasLostMailbox: Bool = false
         /// Whether records are gone of which nothing is known.
         var hasLostHeads: Bool = false
         /// Whether an unreadable bundle would make a start skip earlier records.
@@ -34,6 +36,16 @@ package struct MissingData: Sendable {
 
         /// Whether the replica cannot name each message that it has lost.
         var isBlind: Bool { hasLostHeads || !accounts.isEmpty }
+
+        /// Whether messages may be gone whose senders only a rewind can tell.
+        var hasUnknownSenders: Bool { hasLostHeads || hasLostMailbox }
+
+        /// The bundle of an idle account is unreadable.
+        mutating func lose(_ row: BundleIndex.Row) {
+            accounts.append(row.whole)
+            if row.summary.messages > 0 { hasLostMailbox = true }
+            isRewound = false
+        }
 
         /// If all other owners were read and whole, what they lack was never `sent`. Its sender may still be sending
         /// it, so it must not count as lost.

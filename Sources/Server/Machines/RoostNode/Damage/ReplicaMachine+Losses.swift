@@ -32,12 +32,12 @@ extension ReplicaMachine {
     }
 
     /// Gives up what a repair has not brought back. It must come before the record that ends the repair. Returns
-    /// `false`, and changes nothing, while the ring has yet to tell of a loss of unknown records.
+    /// `false`, and changes nothing, while the ring has yet to tell of a loss whose senders are unknown.
     mutating func giveUpMissing(of slot: Slot, hasReadAll: Bool, into actions: inout [ShardAction]) -> Bool {
         let data: MissingData.OfSlot = missing[slot]
         let isSingle: Bool = ring?.owners(of: slot).currentCount == 1
         let isUnknown: Bool = isSingle ? data.hasLostHeads : data.isBlind && (data.isBlindElsewhere || !hasReadAll)
-        if isUnknown, !data.isRewound, let ring, ring.canRewind {
+        if isUnknown || isSingle && data.hasUnknownSenders, !data.isRewound, let ring, ring.canRewind {
             if missing.takeRewindTurn(now: accounts.cache.time) { actions.append(.rewind(from: ring.restoration)) }
             return false
         }

@@ -60,7 +60,7 @@ extension ReplicaMachine {
         }
     }
 
-    func hasLostHeads(_ slot: Slot) -> Bool { missing[slot].hasLostHeads }
+    func hasUnknownSenders(_ slot: Slot) -> Bool { missing[slot].hasUnknownSenders }
 
     func isBlind(_ slot: Slot) -> Bool { missing[slot].isBlind }
 

@@ -48,7 +48,9 @@ struct SlotRepairs: Sendable {
         guard owners.count == 1 else { return owners.isCurrent(node) ? .needsCopies : .goesOn }
         guard replica.giveUpMissing(of: slot, hasReadAll: true, into: &actions) else { return wait(slot) }
         // A restart finds the damage again while its segment exists, and must not rewind once more.
-        if replica.hasLostHeads(slot) { replica.endMerge(of: slot, version: ring.version(of: slot), into: &actions) }
+        if replica.hasUnknownSenders(slot) {
+            replica.endMerge(of: slot, version: ring.version(of: slot), into: &actions)
+        }
         replica.liftQuarantine(of: slot, into: &actions)
         return .goesOn
     }

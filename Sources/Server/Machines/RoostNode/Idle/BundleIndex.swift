@@ -192,12 +192,7 @@ package struct BundleIndex: Sendable {
         for row in rows(of: damage.slot) where row.state != .moving && damage.parts.cover(row.location) {
             self[row.whole, in: damage.slot] = nil
             if row.state != .outdated { freed.add(segment: row.location.segment, bytes: row.bytes) }
-            if row.isIdle {
-                missing[damage.slot].accounts.append(row.whole)
-                missing[damage.slot].isRewound = false
-            } else {
-                loaded[row.whole] = row.location
-            }
+            if row.isIdle { missing[damage.slot].lose(row) } else { loaded[row.whole] = row.location }
         }
         return loaded
     }

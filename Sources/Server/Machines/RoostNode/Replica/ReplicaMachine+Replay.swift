@@ -72,7 +72,7 @@ extension ReplicaMachine {
         guard let row = bundles[whole.address, in: whole.slot], row.isIdle else { return }
         let body: [UInt8]? = readBundle(row.location)
         guard let bundle = AccountBundle(of: whole.address, read: body) else {
-            missing[whole.slot].accounts.append(whole.address)
+            missing[whole.slot].lose(row)
             if body != nil { hasInvalidBundle = true }
             freed.add(segment: row.location.segment, bytes: row.bytes)
             return bundles[whole.address, in: whole.slot] = nil

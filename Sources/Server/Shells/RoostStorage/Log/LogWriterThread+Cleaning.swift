@@ -20,6 +20,7 @@ extension LogWriterThread {
         case .cleaned(let segment, let shard):
             let step: LogCleaner.Step? = cleaner.cleaned(segment, by: shard, now: now) {
                 yieldsToPeople(now: now) && partBytes(at: $0) == CleanerPolicy.partBytesRange.lowerBound
+                    && table[segment]?.isOverdue(at: options.wallTime()) == false
             }
             follow(step)
         case .offered(let segment, let shards, let next):
