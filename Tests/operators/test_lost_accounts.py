@@ -76,6 +76,28 @@ def lose(node, *names, also=()):
     return found[0]["id"]
 
 
+def lose_idle(cluster, name):
+    """Damages the bundle of an account for which a message waits."""
+    def bundles(block):
+        return [record for record in block.records if record.kind == segments.BUNDLE and record.address == name]
+
+    def is_idle():
+        blocks = (block for path in segments.paths(data) for block in segments.blocks(path.read_bytes()))
+        return any(record.waiting_messages for block in blocks for record in bundles(block))
+
+    [node] = cluster.nodes
+    data = node.folder / "data"
+    wait_for("a bundle with the message", is_idle, pause=0.3)
+    node.kill(signal.SIGTERM)
+    for path in segments.paths(data):
+        content = bytearray(path.read_bytes())
+        for block in filter(bundles, segments.blocks(bytes(content))):
+            content[block.end - 1] ^= 1
+        path.write_bytes(content)
+    start(node)
+    assert name in open_loss(node)["lost"]["accounts"]
+
+
 def restore_without(cluster, name):
     """Restores a backup in which one entry is damaged: that of this account, with all its parts."""
     first = cluster.nodes[0]
@@ -236,41 +258,20 @@ def test_an_encrypted_group_goes_on_without_its_lost_admin(cluster, person):
         each.prints("we go on")
 
 
-@pytest.mark.parametrize("is_given_back", [False, True])
-def test_the_sender_of_a_message_that_went_with_an_idle_account_is_told(start_cluster, person, tmp_path, is_given_back):
-    def bundles(block):
-        return [record for record in block.records if record.kind == segments.BUNDLE and record.address == LOST]
-
-    def is_idle():
-        blocks = (block for path in segments.paths(data) for block in segments.blocks(path.read_bytes()))
-        return any(record.waiting_messages for block in blocks for record in bundles(block))
-
-    [node] = start_cluster(1, [*OPTIONS, "--cached-accounts", "0"], 8).nodes
-    data = node.folder / "data"
-    alice = person("alice", node)
-    with alice:
+@pytest.mark.parametrize("loss, is_given_back", [(lose_idle, False), (lose_idle, True), (restore_without, True)])
+def test_the_sender_of_a_message_that_went_with_an_account_is_told(start_cluster, person, loss, is_given_back):
+    cluster = start_cluster(1, [*OPTIONS, "--cached-accounts", "0"], 8)
+    [node] = cluster.nodes
+    with person("alice", node) as alice:
         with person(LOST, node) as bobby:
             bobby.enter("/groups")
             bobby.prints("no group")
         alice.enter(f"/to {LOST}", "are you there")
         alice.prints("✓")
-        wait_for("a bundle with the message", is_idle, pause=0.3)
-    node.kill(signal.SIGTERM)
-    for path in segments.paths(data):
-        content = bytearray(path.read_bytes())
-        for block in filter(bundles, segments.blocks(bytes(content))):
-            content[block.end - 1] ^= 1
-        path.write_bytes(content)
-    start(node)
-    assert LOST in open_loss(node)["lost"]["accounts"]
+    loss(cluster, LOST)
     if is_given_back:
         give_back(node, LOST)
-        shutil.rmtree(tmp_path / LOST)
-        bobby = person(LOST, node, registers=False)
-        bobby.enter("/groups")
-        bobby.prints("no group")
-    alice = person("alice", node, registers=False)
-    alice.prints("a restore of the server may have lost it" if is_given_back else f"the account of {LOST} was deleted")
+    person("alice", node, registers=False).prints(f"the account of {LOST} was deleted")
 
 
 def test_a_lost_name_leaves_the_groups_and_contacts_of_other_regions(start_cluster):

@@ -10,7 +10,7 @@ import { Refusal } from "../api/api.js";
 
 /** @typedef {{ type: "account", chat: string, asked: Doubt, deletedUpToMs: number }} Answer */
 
-/** @typedef {{ get(path: string): Promise<{ releasedAtMs?: number }> }} Api */
+/** @typedef {{ get(path: string): Promise<{ releasedAtMs?: number, returnedAtMs?: number }> }} Api */
 
 /**
  * Asks the nodes up to which time the messages to a name went to an account that is deleted. Rejects without an answer.
@@ -21,10 +21,11 @@ import { Refusal } from "../api/api.js";
  * @returns {Promise<Answer>}
  */
 export async function askAboutReader(api, chat, asked) {
-    const endMs = await api.get(`users/${chat}`).then(({ releasedAtMs = 0 }) => releasedAtMs, (error) => {
-        if (error instanceof Refusal && error.code === "UNKNOWN_USER") return Infinity;
-        throw error;
-    });
+    const endMs = await api.get(`users/${chat}`).then(
+        ({ releasedAtMs = 0, returnedAtMs = 0 }) => Math.max(releasedAtMs, returnedAtMs), (error) => {
+            if (error instanceof Refusal && error.code === "UNKNOWN_USER") return Infinity;
+            throw error;
+        });
     return { type: "account", chat, asked, deletedUpToMs: Math.min(endMs, asked.upToMs) };
 }
 

@@ -16,10 +16,11 @@ test("a receipt alone does not name a deleted account", () => {
     same(reasons.map((loss) => loss?.reason), ["dropped", "accountDeleted"]);
 });
 
-test("an account counts as deleted up to the release of its name, and never beyond the question", async () => {
-    const answers = [{}, { releasedAtMs: 300 }, { releasedAtMs: 900 }].map((person) => async () => person);
+test("an account counts as deleted up to the release or return of its name, and never beyond the question", async () => {
+    const answers = [{}, { releasedAtMs: 300 }, { releasedAtMs: 300, returnedAtMs: 400 }, { releasedAtMs: 900 }]
+        .map((person) => async () => person);
     const all = [...answers, () => refuse("UNKNOWN_USER")].map((get) => askAboutReader({ get }, "bob", doubt));
-    same((await Promise.all(all)).map(({ deletedUpToMs }) => deletedUpToMs), [0, 300, 500, 500]);
+    same((await Promise.all(all)).map(({ deletedUpToMs }) => deletedUpToMs), [0, 300, 400, 500, 500]);
 });
 
 test("a doubt stays until the nodes answer, and does not hold up another", async () => {

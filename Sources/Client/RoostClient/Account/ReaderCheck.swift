@@ -59,10 +59,14 @@ extension RoostClient {
 
     /// `nil` if the nodes have not said it.
     private func lookUp(reader: String) async -> DeletedReaders.Answer? {
-        struct Person: Decodable { let releasedAtMs: Int64? }
+        struct Person: Decodable {
+            let releasedAtMs: Int64?
+            let returnedAtMs: Int64?
+        }
         do throws(Failure) {
             let person = try await find("/v1/users/\(Self.userName(reader))", Person.self, missing: "UNKNOWN_USER")
-            return person.map { .account(releasedAtMs: $0.releasedAtMs) } ?? .noAccount
+            guard let person else { return .noAccount }
+            return .account(releasedAtMs: [person.releasedAtMs, person.returnedAtMs].compactMap { $0 }.max())
         } catch {
             return nil
         }

@@ -18,7 +18,7 @@ package struct DeletedReaders {
     /// What the nodes say about a name.
     package enum Answer: Sendable {
         case noAccount
-        /// With the time at which operators gave the name out again, if they did.
+        /// With the time at which operators gave the name out again, or back after a loss, if they did.
         case account(releasedAtMs: Int64?)
     }
 

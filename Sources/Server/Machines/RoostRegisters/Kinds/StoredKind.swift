@@ -7,7 +7,7 @@ import RoostServerCore
 /// The raw value of a part or a record is its stored name: 1 to 16 characters of `a-z`.
 public enum StoredKind: String, CaseIterable, Sendable {
     case account, handle, group, mailbox, file, avatar, fileCopy = "copy", listedName
-    case deletions, backlog, signOnLedger = "signonledger", entryProofs = "entryproofs", retired
+    case deletions, backlog, signOnLedger = "signonledger", entryProofs = "entryproofs", retired, returned
     case order, groups, people, keys, chainPage, quotas, push, backup, created, released, withheld, home, firstHome
     case invitation, invitations, reset, signOn = "signon", signOnUser = "signonuser", reports, audit
     case groupSettings = "groupsettings", signUp = "signup", readToken = "readtoken", regionNote = "regionnote"
@@ -99,7 +99,8 @@ public enum StoredKind: String, CaseIterable, Sendable {
         case .push, .signOnLedger, .entryProofs:
             Rules(.ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, backup: .save, restore: .copy)
         // The time of creation. It is not in the account, because older nodes refuse an account with another field.
-        case .created:
+        // Only an account that has got a lost name back has the second.
+        case .created, .returned:
             Rules(.ofUser, check: nil, deletion: .empty, release: .empty, move: .follow, backup: .save, restore: .copy)
         case .released:
             Rules(

@@ -1,6 +1,7 @@
 import HTTPTypes
 import Hummingbird
 import RoostCore
+import RoostRegisters
 import RoostServerCore
 import RoostTransport
 import RoostTyping
@@ -15,6 +16,8 @@ struct LookupResources: ClientFeature {
         let avatar: String
         /// When the name was given out again, after the deletion of another account.
         var releasedAtMs: UInt64?
+        /// When an operator gave the name back, after the loss of its account.
+        var returnedAtMs: UInt64?
 
         init(_ account: Account) {
             user = account.name.text
@@ -40,6 +43,7 @@ struct LookupResources: ClientFeature {
         }
         var person = Person(account)
         person.releasedAtMs = try await access.releaseTime(of: name)?.milliseconds
+        person.returnedAtMs = try await access.registers.releaseTime(at: Address(name).part(.returned))?.milliseconds
         return try person.response(from: request, context: context)
     }
 

@@ -129,7 +129,12 @@ public struct Admission: Sendable {
 
     /// Creates an account, whatever the mode is.
     package func create(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) {
-        try await store(try await prepare(name, make))
+        let account: Account = try await prepare(name, make)
+        // Those who wrote to the lost account get no receipt, and would take this one for it.
+        var isReturned: Bool = await hasOpenLoss()
+        if isReturned { isReturned = (try? await isLost(name)) ?? true }
+        try await store(account)
+        if isReturned { await date(Address(name).part(.returned), at: WallClock.now) }
     }
 
     private func prepare(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) -> Account {
@@ -168,16 +173,16 @@ public struct Admission: Sendable {
             guard error == .nameTaken, try await access.account(named: account.name)?.password == account.password
             else { throw error }
         }
-        if let released { await dateRelease(of: account.name, at: released) }
+        // The former holder may have lived in another region, and an earlier one in this. Only the creation of the
+        // account decides which region needs the time.
+        if let released { await date(Address(account.name).part(.released), at: released) }
         await onCreated(account.name)
     }
 
-    /// The former holder may have lived in another region, and an earlier one in this. Only the creation of the account
-    /// decides which region needs the time.
-    private func dateRelease(of name: UserName, at time: WallTime) async {
+    private func date(_ mark: Address, at time: WallTime) async {
         for _ in 0..<3 {
             do {
-                return try await registers.raiseReleaseTime(at: Address(name).part(.released), to: time)
+                return try await registers.raiseReleaseTime(at: mark, to: time)
             } catch {
                 // The account exists, so the sign-up has succeeded.
             }
