@@ -28,6 +28,8 @@ export class DatabaseClosed extends Refusal {
 
 /** One database for each account. After `close`, each method rejects with `DatabaseClosed`. */
 export class Database {
+    /** @type {typeof import("./destroyed.js") | void} A service worker sets it, because it cannot load a file later. */
+    static destroyed;
     #database;
     #user;
     #device;
@@ -101,7 +103,7 @@ export class Database {
      */
     async save(records, updates) {
         // A transaction would end while the file loads. Without the file, only the guess is missing.
-        const late = updates.some(hasLosses) && await import("./destroyed.js").catch(() => {});
+        const late = updates.some(hasLosses) && (Database.destroyed ?? await import("./destroyed.js").catch(() => {}));
         return this.change(async (changes, transaction) => {
             if (await this.#isReplacedIn(transaction.objectStore("records"))) throw new Error("another tab leads");
             for (const update of updates) {

@@ -2,6 +2,7 @@ import { tellBlocks } from "../device/blocks.js";
 import { copyLifetimeMs, droppedBeforeMs, formerMembers } from "../device/copies.js";
 import { write } from "../device/drafts.js";
 import { endSessions } from "../device/own-keys.js";
+import { linkedAtMs } from "../device/repair.js";
 import { day, isGroup, minute } from "../device/state.js";
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { isControl, mayChange, readContent } from "../encryption/content.js";
@@ -95,8 +96,8 @@ export async function markOrphans(state, database) {
         const lost = times.filter(([from, to]) => from <= atMs && atMs <= to);
         if (id !== undefined || listed.includes(device) || lost.length === 0) continue;
         if (hasOneTick(message)) state.updates.push({ type: "mayBeLost", key });
-        // A message from a chat backup or a linking names no device.
-        if (!origin || !hasContent || !hasTwoTicks(message) || wasDelivered) continue;
+        // Older messages came with a chat backup or the linking, and their device may have sent them again.
+        if (!origin || atMs < linkedAtMs(state) || !hasContent || !hasTwoTicks(message) || wasDelivered) continue;
         for (const [, to] of lost) chats.set(`${to} ${device} ${chat}`, chat);
     }
     for (const [name, chat] of chats) {

@@ -70,7 +70,8 @@ import Testing
         #expect(lines.count == expected)
     }
 
-    @Test func `a stored line for them is not repeated`() throws {
+    @Test(arguments: [false, true])
+    func `a message that has had its line, or is from before the linking, causes none`(isOlder: Bool) throws {
         struct Judged: Codable {
             let ends: [Int64]
             let keys: [String]
@@ -83,7 +84,11 @@ import Testing
         try test.receive(.text("egg"), from: "alice")
         try test.run { (history: History) in
             try history.receive(StreamReceipt(reader: bob, key: TestHistory.key, deliveredUpTo: 1, readUpTo: 0))
-            try history.setValue(sample, named: "judgedOrphans")
+            if isOlder {
+                try history.setValue(sample.ends[0] + 1, named: "unlistedAt")
+            } else {
+                try history.setValue(sample, named: "judgedOrphans")
+            }
             try Resends(history).warnOfOrphans(within: [0...sample.ends[0]], listed: []) { _ in true }
         }
         #expect(try test.messages().count == 1)

@@ -73,7 +73,7 @@ struct EarlierMessages {
     }
 
     /// When the device was linked, by the nodes' clock.
-    private func start() throws -> Int64? {
+    func start() throws -> Int64? {
         guard let local = try history.value(Int64.self, named: EarlierMessages.startName) else { return nil }
         let limit: Int64 = try history.value(Int64.self, named: EarlierMessages.limitName) ?? .max
         return try min(limit, local + history.nodeTime - history.now)

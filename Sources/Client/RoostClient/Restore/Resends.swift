@@ -175,9 +175,10 @@ package struct Resends {
         var judged: Judged = Judged(ends: times.map(\.upperBound), listed: listed.map { "\($0)" })
         // No index serves the search, so it runs only after a change.
         guard !times.isEmpty, judged.ends != before.ends || judged.listed != before.listed else { return }
-        for time in times {
-            for row in try delivered(within: time, isLocal: false) {
-                // A message from a chat backup names no device.
+        // Older messages came with a chat backup, and their device may have sent them again.
+        let linkedAt: Int64 = try EarlierMessages(history).start() ?? 0
+        for time in times where time.upperBound >= linkedAt {
+            for row in try delivered(within: max(linkedAt, time.lowerBound)...time.upperBound, isLocal: false) {
                 guard let stream = row["sentOn"] as String?, stream != Resends.deliveredBefore else { continue }
                 let (device, chat): (String, String) = (String(stream.prefix { $0 != ":" }), row["conversation"])
                 let key: String = "\(time.upperBound) \(device) \(chat)"
