@@ -76,26 +76,23 @@ def lose(node, *names, also=()):
     return found[0]["id"]
 
 
+def bundles_with_messages(path, name):
+    """The blocks in which messages wait for this idle account."""
+    return [
+        block for block in segments.blocks(path.read_bytes()) for record in block.records
+        if record.kind == segments.BUNDLE and record.address == name and record.waiting_messages]
+
+
 def lose_idle(cluster, name):
-    """Damages the bundle of an account for which a message waits."""
-    def bundles(block):
-        return [record for record in block.records if record.kind == segments.BUNDLE and record.address == name]
-
-    def is_idle():
-        blocks = (block for path in segments.paths(data) for block in segments.blocks(path.read_bytes()))
-        return any(record.waiting_messages for block in blocks for record in bundles(block))
-
     [node] = cluster.nodes
-    data = node.folder / "data"
-    wait_for("a bundle with the message", is_idle, pause=0.3)
     node.kill(signal.SIGTERM)
-    for path in segments.paths(data):
+    for path in segments.paths(node.folder / "data"):
         content = bytearray(path.read_bytes())
-        for block in filter(bundles, segments.blocks(bytes(content))):
+        for block in bundles_with_messages(path, name):
             content[block.end - 1] ^= 1
         path.write_bytes(content)
     start(node)
-    assert name in open_loss(node)["lost"]["accounts"]
+    assert open_loss(node)["lost"]["accounts"] == [name]
 
 
 def restore_without(cluster, name):
@@ -268,6 +265,9 @@ def test_the_sender_of_a_message_that_went_with_an_account_is_told(start_cluster
             bobby.prints("no group")
         alice.enter(f"/to {LOST}", "are you there")
         alice.prints("✓")
+        # She stays in memory meanwhile, so that her own bundle is not in the same block.
+        wait_for("an idle reader", lambda: any(
+            bundles_with_messages(path, LOST) for path in segments.paths(node.folder / "data")), pause=0.3)
     loss(cluster, LOST)
     if is_given_back:
         give_back(node, LOST)

@@ -14,7 +14,7 @@ import pytest
 
 from harness import build, nodes
 from harness.memory_s3 import MemoryS3
-from harness.operating import finish, run
+from harness.operating import admin_request, finish, run
 from harness.waiting import PATIENCE, wait_for
 
 LOGIN = ["--register", "--password", "correct horse"]
@@ -118,16 +118,19 @@ def test_a_message_that_a_disk_has_lost_names_no_deleted_account(acquainted, per
 def test_the_author_hears_of_a_destroyed_group_message_without_its_echo(acquainted):
     node, alice, _ = acquainted()
     finish(build.ROOST, "chat", "alice", input="/group Team bob\n", env=alice.environment)
-    alice.roost("send", "team", "first")
+    listener, _ = alice.start("listen")
+    [(team,)] = wait_for("the group", lambda: alice.sql("SELECT id FROM conversation WHERE id LIKE '~%'"))
+    alice.roost("send", team, "first")
     [segment] = node.folder.glob("data/log/*.segment")
     before = len(segment.read_bytes().rstrip(b"\0"))
-    alice.roost("send", "team", base64.b64encode(nodes.RANDOM.randbytes(9000)).decode())
+    alice.roost("send", team, base64.b64encode(nodes.RANDOM.randbytes(9000)).decode())
     # Whether the echo comes before `send` exits is a race. So it comes in any case, and the device forgets it.
     last = "id = (SELECT max(id) FROM message WHERE isLocal)"
-    listener, _ = alice.start("listen")
     wait_for("the echo", lambda: alice.sql(f"SELECT 1 FROM message WHERE {last} AND number NOT NULL"))
     listener.kill()
     listener.wait()
+    # Until then the group's own mailbox has the message, and would report it under the author's number.
+    wait_for("its end", lambda: not json.loads(admin_request(node, f"/admin/v1/group?group={team}"))["underWay"])
     unplaced = "stream = NULL, number = NULL, origin = sentOn, originNumber = sentNumber"
     alice.sql(f"UPDATE message SET {unplaced} WHERE {last}")
     node.kill(signal.SIGTERM)

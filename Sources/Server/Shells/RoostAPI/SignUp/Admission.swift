@@ -132,7 +132,7 @@ public struct Admission: Sendable {
         let account: Account = try await prepare(name, make)
         // Those who wrote to the lost account get no receipt, and would take this one for it.
         var isReturned: Bool = await hasOpenLoss()
-        if isReturned { isReturned = (try? await isLost(name)) ?? true }
+        if isReturned { isReturned = try await isLost(name) }
         try await store(account)
         if isReturned { await date(Address(name).part(.returned), at: WallClock.now) }
     }
