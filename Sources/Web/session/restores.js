@@ -96,9 +96,9 @@ export async function markOrphans(state, database) {
         const lost = times.filter(([from, to]) => from <= atMs && atMs <= to);
         if (id !== undefined || listed.includes(device) || lost.length === 0) continue;
         if (hasOneTick(message)) state.updates.push({ type: "mayBeLost", key });
-        // Older messages came with a chat backup or the linking, and their device may have sent them again.
-        if (!origin || atMs < linkedAtMs(state) || !hasContent || !hasTwoTicks(message) || wasDelivered) continue;
-        for (const [, to] of lost) chats.set(`${to} ${device} ${chat}`, chat);
+        if (!origin || !hasContent || !hasTwoTicks(message) || wasDelivered) continue;
+        // After an earlier restore, the removed device may have sent them again before it handed its chats on.
+        for (const [, to] of lost) if (to >= linkedAtMs(state)) chats.set(`${to} ${device} ${chat}`, chat);
     }
     for (const [name, chat] of chats) {
         if (state.self.judgedOrphans?.includes(name)) continue;

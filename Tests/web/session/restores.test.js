@@ -43,7 +43,7 @@ const restore = (state) => followRestore(/** @type {any} */ ({ state }), history
 
 test("restores: two ticks of a removed device cause one line if there is a further device", async () => {
     const state = await newState();
-    state.changeSelf({ doubtedMs: [[1000, 2000]], unlistedAtMs: 1200 });
+    state.changeSelf({ doubtedMs: [[500, 700], [1000, 2000]], unlistedAtMs: 1800 });
     list(state, "alice", 1n);
     list(state, "bob", 2n, 3n);
     list(state, "carol", 4n);
@@ -51,7 +51,7 @@ test("restores: two ticks of a removed device cause one line if there is a furth
     const entries = [
         { chat: "bob" }, { chat: "bob" }, { chat: "carol" }, { chat: "unknown" }, { chat: "~hens" },
         { chat: "~early", atMs: 1 }, { chat: "~listed", origin: ["1", "1", 1] }, { chat: "~again", wasDelivered: true },
-        { chat: "~imported", atMs: 1100 },
+        { chat: "~imported", atMs: 600 },
     ].map((fields, key) => ({ ...own, key, message: `${key}`, ...fields }));
     await markOrphans(state, history(entries));
     same(takeLines(state), ["bob", "unknown", "~hens"]);

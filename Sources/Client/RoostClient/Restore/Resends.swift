@@ -175,10 +175,10 @@ package struct Resends {
         var judged: Judged = Judged(ends: times.map(\.upperBound), listed: listed.map { "\($0)" })
         // No index serves the search, so it runs only after a change.
         guard !times.isEmpty, judged.ends != before.ends || judged.listed != before.listed else { return }
-        // Older messages came with a chat backup, and their device may have sent them again.
+        // After an earlier restore, the removed device may have sent them again before it saved its chats.
         let linkedAt: Int64 = try EarlierMessages(history).start() ?? 0
         for time in times where time.upperBound >= linkedAt {
-            for row in try delivered(within: max(linkedAt, time.lowerBound)...time.upperBound, isLocal: false) {
+            for row in try delivered(within: time, isLocal: false) {
                 guard let stream = row["sentOn"] as String?, stream != Resends.deliveredBefore else { continue }
                 let (device, chat): (String, String) = (String(stream.prefix { $0 != ":" }), row["conversation"])
                 let key: String = "\(time.upperBound) \(device) \(chat)"
