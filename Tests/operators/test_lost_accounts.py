@@ -57,16 +57,22 @@ def give_back(node, name):
     return Device(node, name)
 
 
+def damage(node, blocks_in):
+    for path in segments.paths(node.folder / "data"):
+        content = bytearray(path.read_bytes())
+        for block in blocks_in(path):
+            content[block.end - 1] ^= 1
+        path.write_bytes(content)
+
+
 def lose(node, *names, also=()):
     """Damages each record of these accounts, but not their parts. After a crash, no index says whose they were."""
     for each in node, *also:
         each.kill()
-    for path in (path for each in (node, *also) for path in segments.paths(each.folder / "data")):
-        content = bytearray(path.read_bytes())
-        for block in segments.blocks(bytes(content)):
-            if any(record.kind == segments.REGISTER and record.address in names for record in block.records):
-                content[block.end - 1] ^= 1
-        path.write_bytes(content)
+    for each in node, *also:
+        damage(each, lambda path: [
+            block for block in segments.blocks(path.read_bytes())
+            if any(record.kind == segments.REGISTER and record.address in names for record in block.records)])
     for each in also:
         each.start()
     start(node)
@@ -86,11 +92,7 @@ def bundles_with_messages(path, name):
 def lose_idle(cluster, name):
     [node] = cluster.nodes
     node.kill(signal.SIGTERM)
-    for path in segments.paths(node.folder / "data"):
-        content = bytearray(path.read_bytes())
-        for block in bundles_with_messages(path, name):
-            content[block.end - 1] ^= 1
-        path.write_bytes(content)
+    damage(node, lambda path: bundles_with_messages(path, name))
     start(node)
     assert open_loss(node)["lost"]["accounts"] == [name]
 
@@ -274,10 +276,27 @@ def test_the_sender_of_a_message_that_went_with_an_account_is_told(start_cluster
     person("alice", node, registers=False).prints(f"the account of {LOST} was deleted")
 
 
-def test_a_lost_name_leaves_the_groups_and_contacts_of_other_regions(start_cluster):
+def linked_regions(start_cluster):
     europe, asia = (start_cluster(1, OPTIONS, slots).nodes[0] for slots in (8, 16))
     operate(europe, "region", "link", peer_address(asia), "--name", "asia", "--own-name", "europe", "--yes")
     wait_until_linked([europe, asia])
+    return europe, asia
+
+
+def test_a_name_is_given_back_twice_in_a_region(start_cluster):
+    europe, asia = linked_regions(start_cluster)
+    priya, times = join(asia, "priya"), []
+    join(europe, LOST)
+    for _ in range(2):
+        lose(europe, LOST)
+        wait_until_linked([europe, asia])
+        give_back(europe, LOST)
+        times.append(priya.request("GET", f"/v1/users/{LOST}")["returnedAtMs"])
+    assert times[0] < times[1]
+
+
+def test_a_lost_name_leaves_the_groups_and_contacts_of_other_regions(start_cluster):
+    europe, asia = linked_regions(start_cluster)
     priya = join(asia, "priya")
     join(europe, LOST)
     group = create(priya, LOST)

@@ -26,10 +26,11 @@ export class DatabaseClosed extends Refusal {
     }
 }
 
+/** @typedef {{ user: string, device: string, destroyed?: typeof import("./destroyed.js") }} Options */
+
 /** One database for each account. After `close`, each method rejects with `DatabaseClosed`. */
 export class Database {
-    /** @type {typeof import("./destroyed.js") | void} A service worker sets it, because it cannot load a file later. */
-    static destroyed;
+    #destroyed;
     #database;
     #user;
     #device;
@@ -41,8 +42,9 @@ export class Database {
         return this.#database.transaction(...scope);
     });
 
-    /** @param {IDBDatabase} database @param {{ user: string, device: string }} account */
-    constructor(database, { user, device }) {
+    /** @param {IDBDatabase} database @param {Options} options */
+    constructor(database, { user, device, destroyed }) {
+        this.#destroyed = destroyed;
         this.#database = database;
         this.#user = user;
         this.#device = device;
@@ -50,9 +52,9 @@ export class Database {
         database.onversionchange = () => this.close();
     }
 
-    /** @param {{ user: string, device: string }} account */
-    static async open(account) {
-        return new Database(await openDatabase(nameOf(account.user)), account);
+    /** @param {Options} options */
+    static async open(options) {
+        return new Database(await openDatabase(nameOf(options.user)), options);
     }
 
     /**
@@ -103,7 +105,7 @@ export class Database {
      */
     async save(records, updates) {
         // A transaction would end while the file loads. Without the file, only the guess is missing.
-        const late = updates.some(hasLosses) && (Database.destroyed ?? await import("./destroyed.js").catch(() => {}));
+        const late = updates.some(hasLosses) && (this.#destroyed ?? await import("./destroyed.js").catch(() => {}));
         return this.change(async (changes, transaction) => {
             if (await this.#isReplacedIn(transaction.objectStore("records"))) throw new Error("another tab leads");
             for (const update of updates) {

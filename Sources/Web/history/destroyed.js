@@ -2,13 +2,15 @@ import { ticks } from "./ticks.js";
 import { result } from "./transaction.js";
 
 // Finds the sends to which a receipt with a group's numbers refers, if a disk has destroyed their echoes too. Receipts
-// come after the backlog, so the other echoes are in. A guess gives no tick, because its number is lost.
+// come after the backlog, so the other echoes are in. Each send that may be meant gets a lost number, because a needless
+// mark is better than a missing one. A late echo takes a message's mark back.
 
 /** @typedef {import("./entry.js").Entry} Entry */
 /** @typedef {[from: number, upTo: number]} Run */
 
 /**
- * Takes a receipt with `expired`. Each new number goes to the oldest send without an echo whose neighbours allow it.
+ * Takes a receipt with `expired`. Its new numbers go to the sends without an echo in order, as far as their neighbours
+ * allow it. If the sends are more, the later ones share the last number.
  *
  * @param {import("./changes.js").Changes} changes
  * @param {IDBTransaction} transaction
@@ -47,13 +49,14 @@ async function guess(store, transaction, { device, stream, expired }) {
     const places = sends.map(({ received }) => (received && !isIn(received[2], lost) ? received[2] : undefined));
     const inGroup = Object.keys((await store.chat(chat)).stored).at(-1)?.split(" ")[1] ?? stream;
     const guesses = [];
-    let before = 0;
-    for (const [index, { author, atMs, againAtMs, origin, received, tick, loss }] of sends.entries()) {
+    let [before, n] = [0, 0];
+    for (const [index, { author, atMs, againAtMs, origin, received, tick = 0, loss }] of sends.entries()) {
         before = places[index] ?? before;
-        if (tick !== ticks.sent || !origin || received || loss) continue;
-        const n = lowest(runs, before, used);
-        if (n >= (places.slice(index).find(Boolean) ?? Infinity)) continue;
-        used.push(only(n));
+        if (tick > ticks.sent || !origin || received || loss) continue;
+        const after = places.slice(index).find(Boolean) ?? Infinity;
+        const next = lowest(runs, Math.max(before, n), used);
+        if (next < after) n = next;
+        if (n <= before || n >= after) continue;
         /** @type {import("./entry.js").Address} */
         const address = [device, inGroup, n];
         guesses.push({ chat, author, atMs: againAtMs ?? atMs, origin, received: address });

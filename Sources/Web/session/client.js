@@ -33,10 +33,11 @@ import { joinTabs } from "./tabs.js";
  * @param {boolean} [options.takesOver] Makes a new connection at once, even if a tab has one.
  * @param {typeof import("./restores.js")} [options.restores] A service worker cannot load it when it is needed.
  * @param {typeof import("../files/requests.js")} [options.files] The same.
+ * @param {typeof import("../history/destroyed.js")} [options.destroyed] The same.
  */
 export async function openClient(options) {
     const { user, device, token, node, tell, socket, api = new Api(token), takesOver, restores, files } = options;
-    const database = await Database.open({ user, device });
+    const database = await Database.open(options);
     /** @type {import("../device/trust.js").Trust | undefined} */
     let told;
     /** Events wait until the caller has the client. */

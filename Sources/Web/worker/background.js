@@ -1,7 +1,6 @@
 import { loadAccount } from "../account/account.js";
 import { Api } from "../api/api.js";
 import * as files from "../files/requests.js";
-import { Database } from "../history/database.js";
 import * as destroyed from "../history/destroyed.js";
 import { openClient } from "../session/client.js";
 import * as restores from "../session/restores.js";
@@ -19,8 +18,7 @@ export async function fetchUnread() {
     const account = await loadAccount();
     if (!account?.token) return undefined;
     const node = location.origin.replace(/^http/, "ws");
-    Database.destroyed = destroyed;
-    const client = await openClient({ ...account, node, tell() {}, takesOver: true, restores, files });
+    const client = await openClient({ ...account, node, tell() {}, takesOver: true, restores, files, destroyed });
     try {
         const catchUp = async () => {
             await client.catchUp();

@@ -12,7 +12,7 @@ struct DestroyedNumberTests {
         let number: Int
     }
 
-    @Test func `a destroyed change without an echo causes one line, and uses up its number`() throws {
+    @Test func `a destroyed change without an echo causes one line, and takes its number in order`() throws {
         let history: TestHistory = try TestHistory()
         let id: Int64 = try history.write("behind the change", to: TestHistory.group)
         try history.handOver()
@@ -20,8 +20,8 @@ struct DestroyedNumberTests {
         let stream: String = "\(TestHistory.key.device):\(TestHistory.key.stream)"
         let change: Change = Change(draft: 9, conversation: TestHistory.group, target: id, sentOn: stream, number: 0)
         try history.run { try $0.setValue([change], named: "unmarkedSends") }
-        let run = try #require(NumberRuns.Run(from: 5, upTo: 5))
-        for reader in ["bob", "carol"] {
+        for (reader, upTo) in [("bob", 6 as StreamNumber), ("carol", 5)] {
+            let run = try #require(NumberRuns.Run(from: 5, upTo: upTo))
             let receipt = StreamReceipt(
                 reader: try #require(Address(reader)), key: StreamKey(device: 0x5f0c_2a91_d3e4_b687, stream: 77),
                 deliveredUpTo: 0, readUpTo: 0, expired: NumberRuns([run]))
@@ -29,7 +29,7 @@ struct DestroyedNumberTests {
         }
         let messages: [RoostClient.Message] = try history.messages()
         #expect(messages.count == 2)
-        #expect(messages.first?.status == .sent)
+        #expect(messages.first?.loss?.readers == ["bob"])
         #expect(messages.last?.note == .changeLost)
     }
 

@@ -88,10 +88,10 @@ private final class ScenarioDevice {
         switch event {
         case "write": try history.write(.text(rest[0]), to: chat)
         case "set": try history.write(.lifetime(seconds(rest[1])), to: chat)
-        case "sent", "unechoed":
+        case "sent", "unechoed", "unconfirmed":
             let draft = try #require(drafts[rest[0]])
             try history.encrypted(draft, hash: id(rest[0]), TestHistory.key, number(rest[0]))
-            try history.sent(draft, hash: id(rest[0]), at: now)
+            if event != "unconfirmed" { try history.sent(draft, hash: id(rest[0]), at: now) }
             if chat == TestHistory.group, event == "sent" { try play("echo", in: chat, rest, history) }
         case "echo": try history.echoed(id(rest[0]), arrival(chat, "alice", rest[0]))
         case "copy": try history.receive(.text(rest[0]), hash: id(rest[0]), arrival(chat, "alice", rest[0]))

@@ -75,6 +75,10 @@ class ScenarioDevice {
                     ...(chat === group && event === "sent" ? await this.updatesOf("echo", chat, [a]) : []),
                 ];
             }
+            case "unconfirmed": {
+                const fields = { message: idOf(a), origin: [device, "1", numberOf(a)] };
+                return [{ type: "progress", id: numberOf(a), fields }];
+            }
             case "echo": {
                 const origin = [device, "1", numberOf(a)];
                 return [{ type: "returned", place: { chat, origin, received: origin, atMs: this.nowMs } }];
@@ -313,7 +317,7 @@ if (typeof document !== "undefined") {
         }
     });
 
-    test("a destroyed change without an echo causes one line, and uses up its number", async () => {
+    test("a destroyed change without an echo causes one line, and takes its number in order", async () => {
         await Database.delete(account.user);
         const device = new ScenarioDevice(await Database.open(account));
         const after = async (/** @type {string} */ lines) => {
@@ -326,8 +330,8 @@ if (typeof document !== "undefined") {
             const message = { chat: group, author: account.user, atMs: startMs, id: 2, content };
             await device.database.save(new Map(), [{ type: "message", message }]);
             await after("unechoed group m2,write group m3,unechoed group m3");
-            const lines = await after("destroyed group bob 5 5,destroyed group carol 5 5");
-            same(lines, "m1: sent | m3: sent | (changeLost)");
+            const lines = await after("destroyed group bob 5 6,destroyed group carol 5 5");
+            same(lines, "m1: sent | m3: dropped bob | (changeLost)");
         } finally {
             device.database.close();
         }

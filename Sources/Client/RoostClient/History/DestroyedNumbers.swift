@@ -3,7 +3,8 @@ import RoostCore
 
 /// Finds the sends to which a receipt with a group's numbers refers, if a disk has destroyed their echoes too.
 ///
-/// Receipts come after the backlog, so the other echoes are in. A guess gives no tick, because its number is lost.
+/// Receipts come after the backlog, so the other echoes are in. Each send that may be meant gets a lost number, because
+/// a needless mark is better than a missing one. A late echo takes a message's mark back.
 struct DestroyedNumbers {
     /// A message or a change that this device has sent to the group.
     struct Send {
@@ -17,7 +18,7 @@ struct DestroyedNumbers {
         let number: Int64
         /// The group's number, by its echo.
         let place: Int64?
-        /// Whether it is `sent`, and has neither an echo nor a mark.
+        /// Whether the nodes may have stored it, and it has neither an echo nor a mark.
         let isOpen: Bool
     }
 
@@ -25,7 +26,8 @@ struct DestroyedNumbers {
 
     init(_ history: History) { self.history = history }
 
-    /// Gives each new number to the oldest open send whose neighbours allow it. Call it before the receipt is stored.
+    /// Gives the new numbers to the open sends in order, as far as their neighbours allow it. If the sends are more,
+    /// the later ones share the last number. Call it before the receipt is stored.
     func assign(_ receipt: StreamReceipt) throws {
         let group: String = Address(group: GroupID(receipt.key.device.rawValue)).text
         let changes: [Send] = try UnmarkedSends(history).sends(to: group)
@@ -35,27 +37,31 @@ struct DestroyedNumbers {
         for change in changes {
             if let place = change.place { used.append(place...place) }
         }
-        var before: Int64 = 0
+        var (before, guess): (Int64, Int64) = (0, 0)
         for (index, send) in sends.enumerated() {
             before = send.place ?? before
             guard send.isOpen else { continue }
             let next: Send? = sends[index...].first(where: { $0.place != nil })
             let after: Int64 = next?.place ?? Int64.max
-            guard let number = Self.lowest(of: receipt, above: before, without: used), number < after else { continue }
-            used.append(number...number)
+            if let number = Self.lowest(of: receipt, above: max(before, guess), without: used), number < after {
+                guess = number
+            }
+            guard before < guess, guess < after else { continue }
             switch send.name {
             case .message(let id):
                 let sql: String = "UPDATE message SET origin = ?, originNumber = ? WHERE id = ?"
-                try history.run(sql, [History.groupOrigin, number, id])
-            case .change(let draft): try UnmarkedSends(history).place(draft, at: number)
+                try history.run(sql, [History.groupOrigin, guess, id])
+            case .change(let draft): try UnmarkedSends(history).place(draft, at: guess)
             }
         }
     }
 
     private func messages(to group: String) throws -> [Send] {
         let sql: String = """
-            SELECT id, sentOn, sentNumber, number, coalesce(status = ? AND origin <> ?, 0) AS isOpen FROM message
-            WHERE conversation = ? AND status IS NOT NULL AND isLocal ORDER BY id
+            SELECT m.id, coalesce(sentOn, o.origin) AS sentOn, coalesce(sentNumber, o.originNumber) AS sentNumber,
+            number, (status = ?1 OR o.originNumber NOT NULL) AND m.origin IS NOT ?2 AS isOpen
+            FROM message m LEFT JOIN outbox o ON o.message = m.id
+            WHERE m.conversation = ?3 AND status IS NOT NULL AND isLocal ORDER BY m.id
             """
         let rows: [Row] = try history.rows(sql, [RoostClient.Message.Status.sent.rawValue, History.groupOrigin, group])
         return rows.map { (row: Row) -> Send in

@@ -101,6 +101,13 @@ extension History {
         try report(id, as: RoostClient.Event.message)
     }
 
+    /// Adds a line, unless it is the last one already. A chat that the person has emptied does not come back for it.
+    func warn(_ note: Message.Note, in conversation: String) throws {
+        let sql: String = "SELECT note FROM message WHERE conversation = ? ORDER BY id DESC LIMIT 1"
+        guard let last = try rows(sql, [conversation]).first, last["note"] as String? != note.rawValue else { return }
+        try addLine(.unknown, note: note, in: conversation, by: conversation)
+    }
+
     func hasRead(_ hash: MessageID) throws -> Bool {
         try !rows("SELECT 1 FROM payload WHERE hash = ?", [hash.data]).isEmpty
     }

@@ -89,11 +89,10 @@ struct UnmarkedSends {
         var sends: [DestroyedNumbers.Send] = []
         for send in try all() where send.conversation == group {
             guard let number = send.number else { continue }
-            let isSent: Bool = try history.outbox(where: "draft = ?", [send.draft]).isEmpty
             sends.append(
                 DestroyedNumbers.Send(
                     name: .change(draft: send.draft), sentOn: send.sentOn, number: number, place: send.numberInGroup,
-                    isOpen: isSent && send.numberInGroup == nil))
+                    isOpen: send.numberInGroup == nil))
         }
         return sends
     }
@@ -115,16 +114,15 @@ struct UnmarkedSends {
     }
 
     private func handleLoss(of send: Send) throws {
-        // A chat that the person has emptied must not come back.
-        let query: String = "SELECT note FROM message WHERE conversation = ? ORDER BY id DESC LIMIT 1"
-        guard let last = try history.rows(query, [send.conversation]).first else { return }
+        // The person has emptied the chat.
+        if try history.rows("SELECT 1 FROM message WHERE conversation = ? LIMIT 1", [send.conversation]).isEmpty {
+            return
+        }
         if let file = send.request.flatMap({ FileID($0) }) {
             try history.write(.fileRequest(file), to: send.conversation)
         }
         guard let target = send.target else { return }
-        if last["note"] as String? != RoostClient.Message.Note.changeLost.rawValue {
-            try history.addLine(.unknown, note: .changeLost, in: send.conversation, by: send.conversation)
-        }
+        try history.warn(.changeLost, in: send.conversation)
         try history.keepOnce(
             RoostClient.FailedSend(
                 "your change of #\(target)", to: send.conversation,

@@ -83,7 +83,7 @@ package struct Resends {
             guard let hash = MessageID(column: row[0]), !copies.contains(hash),
                 hasFurtherDevices(in: chat, hasSeveralDevices)
             else { continue }
-            try warn(in: chat)
+            try history.warn(.notSentAgain, in: chat)
         }
         return choice
     }
@@ -93,7 +93,7 @@ package struct Resends {
         let offset: Int64 = try history.nodeTime - history.now
         for change in missing.changes {
             let time: Int64 = Int64(remote: change.sentAt) + offset
-            if doubted.contains(time) { try warn(in: change.to.text) }
+            if doubted.contains(time) { try history.warn(.notSentAgain, in: change.to.text) }
         }
         guard let droppedBefore = missing.droppedBefore else { return false }
         return Int64(remote: droppedBefore) + offset >= doubted.lowerBound
@@ -160,9 +160,7 @@ package struct Resends {
             AND status = ? AND NOT isLocal AND time BETWEEN ? AND ?
             """
         for row in try history.rows(sql, [Resends.sent, time.lowerBound, time.upperBound]) {
-            let stream: String = row["sentOn"] ?? ""
-            guard let hash = MessageID(column: row[0]), !listed.contains(where: { stream.hasPrefix("\($0):") })
-            else { continue }
+            guard let hash = MessageID(column: row[0]), Resends.removedDevice(of: row, listed) != nil else { continue }
             try mark(hash, within: time)
         }
     }
@@ -179,15 +177,22 @@ package struct Resends {
         let linkedAt: Int64 = try EarlierMessages(history).start() ?? 0
         for time in times where time.upperBound >= linkedAt {
             for row in try delivered(within: time, isLocal: false) {
-                guard let stream = row["sentOn"] as String?, stream != Resends.deliveredBefore else { continue }
-                let (device, chat): (String, String) = (String(stream.prefix { $0 != ":" }), row["conversation"])
-                let key: String = "\(time.upperBound) \(device) \(chat)"
-                guard !judged.listed.contains(device), judged.keys.insert(key).inserted, !before.keys.contains(key)
+                guard let device = Resends.removedDevice(of: row, listed), !device.isEmpty,
+                    device != Resends.deliveredBefore
                 else { continue }
-                if hasFurtherDevices(in: chat, hasSeveralDevices) { try warn(in: chat) }
+                let chat: String = row["conversation"]
+                let key: String = "\(time.upperBound) \(device) \(chat)"
+                guard judged.keys.insert(key).inserted, !before.keys.contains(key) else { continue }
+                if hasFurtherDevices(in: chat, hasSeveralDevices) { try history.warn(.notSentAgain, in: chat) }
             }
         }
         try history.setValue(judged, named: Resends.judgedName)
+    }
+
+    /// The device that has sent a message, unless it is listed. It is empty if the row names none.
+    private static func removedDevice(of row: Row, _ listed: [DeviceID]) -> String? {
+        let device: String = String((row["sentOn"] as String? ?? "").prefix { $0 != ":" })
+        return listed.contains { "\($0)" == device } ? nil : device
     }
 
     /// Returns whether the message has got the mark.
@@ -213,16 +218,7 @@ package struct Resends {
     /// A copy stays back. If no mark shows that, a line does.
     func warn(of hash: MessageID, in conversation: String) throws {
         let status: Int? = try row(hash).flatMap { $0["status"] as Int? }
-        if status != Resends.failed { try warn(in: conversation) }
-    }
-
-    /// A chat that the person has emptied must not come back.
-    private func warn(in conversation: String) throws {
-        let sql: String = "SELECT note FROM message WHERE conversation = ? ORDER BY id DESC LIMIT 1"
-        guard let last = try history.rows(sql, [conversation]).first else { return }
-        if last["note"] as String? != Message.Note.notSentAgain.rawValue {
-            try history.addLine(.unknown, note: .notSentAgain, in: conversation, by: conversation)
-        }
+        if status != Resends.failed { try history.warn(.notSentAgain, in: conversation) }
     }
 
     /// The column `loss` of a marked message. A receipt ends the mark.

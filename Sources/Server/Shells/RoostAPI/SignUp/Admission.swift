@@ -130,11 +130,20 @@ public struct Admission: Sendable {
     /// Creates an account, whatever the mode is.
     package func create(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) {
         let account: Account = try await prepare(name, make)
-        // Those who wrote to the lost account get no receipt, and would take this one for it.
-        var isReturned: Bool = await hasOpenLoss()
-        if isReturned { isReturned = try await isLost(name) }
+        guard await hasOpenLoss(), try await isLost(name) else { return try await store(account) }
+        // Those who wrote to the lost account get no receipt, and would take this one for it. So the time comes first.
+        let (mark, now): (Address, WallTime) = (Address(name).part(.returned), WallClock.now)
+        do {
+            // Without an account, only a request to one region finds the register.
+            if try await !registers.local.isFenced(name) {
+                try await registers.local.raiseReleaseTime(at: mark, to: now)
+            }
+        } catch {
+            throw .unavailable
+        }
         try await store(account)
-        if isReturned { await date(Address(name).part(.returned), at: WallClock.now) }
+        // Another region may have become the home.
+        if !registers.otherRegions.isEmpty { await date(mark, at: now) }
     }
 
     private func prepare(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) -> Account {

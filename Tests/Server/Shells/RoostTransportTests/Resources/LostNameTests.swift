@@ -57,6 +57,28 @@ struct LostNameTests {
         #expect(try await [knowsSomebody(alice), knowsSomebody(bob)] == [false, false])
     }
 
+    @Test func `a name is given back only with the time that tells its senders`() async throws {
+        var admission = Admission(
+            registers: registers, passwords: QuickPasswords(), limits: RequestLimits(RequestRates()))
+        admission.hasOpenLoss = { true }
+        admission.isLost = { _ in true }
+        let (mark, account) = (Address(bob).part(.returned), Account(name: bob, password: .none))
+        registers.fail(with: .unavailable, at: mark)
+        await #expect(throws: Denial.self) { try await admission.create(bob) { account } }
+        registers.fail(with: nil)
+        #expect(try await AccountAccess(registers: registers).account(named: bob) == nil)
+
+        try await admission.create(bob) { account }
+        #expect(try await registers.releaseTime(at: mark) != nil)
+    }
+
+    @Test func `the sample of that time opens`() async throws {
+        let file = URL(fileURLWithPath: #filePath).appending(path: "../../../../../released/records/returned")
+        let mark = Address(bob).part(.returned)
+        _ = await registers.perform(.change(mark, .replace([], with: Array(try Data(contentsOf: file.standardized)))))
+        #expect(try await registers.releaseTime(at: mark)?.milliseconds == 1_700_000_000_000)
+    }
+
     @Test func `a backlog is found although no member list has the name`() async throws {
         let groups = [Address(group: 7), Address(group: 8)]
         for (group, name) in zip(groups, [alice, bob]) {
