@@ -38,11 +38,16 @@ export function addBlocks(state, more) {
     state.changeSelf({ blocks: [...all.values()].sort((a, b) => Number(a.startMs) - Number(b.startMs)).slice(-200) });
 }
 
-/** @param {State} state Its other devices get the list. */
-export function tellBlocks(state) {
+/** @param {State} state */
+export function listBlocks(state) {
     const blocks = state.self.blocks?.map(({ user, startMs, endMs }) =>
         ({ user, startMs: BigInt(startMs), endMs: endMs && BigInt(endMs) }));
-    if (blocks) write(state, state.user, { type: "blocks", blocks });
+    return blocks ? [{ type: "blocks", blocks }] : [];
+}
+
+/** @param {State} state Its other devices get the list. */
+export function tellBlocks(state) {
+    for (const content of listBlocks(state)) write(state, state.user, content);
 }
 
 /** @param {State} state @param {string} user @param {boolean} isBlocked @param {number} atMs */

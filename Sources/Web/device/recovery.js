@@ -1,4 +1,5 @@
 import { toBase64 } from "../encryption/bytes.js";
+import { addBlocks, followBlocks, listBlocks } from "./blocks.js";
 import { write } from "./drafts.js";
 import { lostIdentities, meet, takeLostIdentities } from "./going-back.js";
 import { takeVerified, tellOfIdentity, verifiedMarks } from "./keys.js";
@@ -13,7 +14,7 @@ import { groupKeysForNewDevice, takeGroupKeys } from "./sender-keys.js";
 export async function forBackup(state) {
     const lists = groupKeysForNewDevice(state).filter(({ keys }) => keys.length === 0);
     const accepted = state.people.entries.flatMap(([name, { isAccepted }]) => (isAccepted ? name : [])).sort();
-    const contents = [...verifiedMarks(state), ...lostIdentities(state), ...lists];
+    const contents = [...verifiedMarks(state), ...lostIdentities(state), ...lists, ...listBlocks(state)];
     const identities = Object.fromEntries(accepted.flatMap((name) => {
         const identity = state.contacts.get(name)?.chain.heads[1];
         return identity ? [[name, toBase64(identity)]] : [];
@@ -27,9 +28,10 @@ export async function forBackup(state) {
  *
  * @param {State} state
  * @param {{ identity: Uint8Array, contents: Content[], accepted: string[], witnesses: string[],
- *     renewed?: string[] }} recovery
+ *     renewed?: string[], blocked?: string[], savedAtMs?: number }} recovery
  */
-export async function takeRecovery(state, { identity, contents, accepted, witnesses, renewed = [] }) {
+export async function takeRecovery(state, recovery) {
+    const { identity, contents, accepted, witnesses, renewed = [], blocked = [], savedAtMs = 0 } = recovery;
     state.changeSelf({ recovered: identity });
     for (const name of accepted) state.people.change(name, { isAccepted: true });
     for (const content of contents) {
@@ -46,4 +48,25 @@ export async function takeRecovery(state, { identity, contents, accepted, witnes
     for (const name of renewed) if (!state.people.get(name)?.verified) tellOfIdentity(state, name, false);
     const beforeMs = BigInt(Math.round(state.nowMs + state.self.clockMs));
     for (const name of witnesses) write(state, name, { type: "latest request", beforeMs });
+    recoverBlocks(state, contents, blocked, savedAtMs);
+    followBlocks(state, blocked, Number(beforeMs));
+}
+
+/**
+ * A block that the backups lack may have begun as soon as the last one was saved.
+ *
+ * @param {State} state
+ * @param {Content[]} contents
+ * @param {string[]} blocked
+ * @param {number} savedAtMs
+ */
+function recoverBlocks(state, contents, blocked, savedAtMs) {
+    /** @type {import("./state.js").Block[]} */
+    const saved = contents.flatMap((content) => (content.type === "blocks" ? content.blocks : []))
+        .sort((a, b) => Number(a.startMs) - Number(b.startMs));
+    const later = blocked.flatMap((user) => {
+        const last = saved.filter((block) => block.user === user).at(-1);
+        return last && !last.endMs ? [] : { user, startMs: Math.max(savedAtMs, Number(last?.startMs ?? 0) + 1) };
+    });
+    if (saved.length + later.length > 0) addBlocks(state, [...saved, ...later]);
 }

@@ -26,7 +26,8 @@ export const frozen = (record) =>
  * @param {Pick<import("../api/api.js").Api, "get" | "post">} api
  * @param {Pick<import("./format.js").Head, "identities">[]} heads
  * @param {Saved[]} saved
- * @returns {Promise<{ records: Saved[], renewed: string[] }>} The latter have an identity that no backup knows.
+ * @returns {Promise<{ records: Saved[], blocked: string[], renewed: string[] }>} The last have an identity that no
+ *     backup knows.
  */
 export async function followContacts(api, heads, saved) {
     const known = heads.map(({ identities }) => identities ?? {});
@@ -46,12 +47,13 @@ export async function followContacts(api, heads, saved) {
         }
         open.splice(0, keys.length || 1);
     }
-    for (const name of (await api.get("blocks")).blocked) steady.delete(name);
+    const { blocked } = await api.get("blocks");
+    for (const name of blocked) steady.delete(name);
     const records = saved.map((record) => {
         const { chat = "", origin, mark, loss } = record;
         if (mark || loss || steady.has(chat)) return record;
         if (!origin || !renewed.includes(chat)) return frozen(record);
         return { ...record, loss: { reason: "newIdentity", readers: [chat] } };
     });
-    return { records, renewed };
+    return { records, blocked, renewed };
 }

@@ -12,7 +12,7 @@ import { Refused } from "../encryption/refused.js";
  * @typedef {object} Head
  * @property {number} savedAtMs
  * @property {Part[]} parts
- * @property {string[]} contents Payloads of the types `verified`, `group keys` and `lifetimes`.
+ * @property {string[]} contents Payloads of the types `verified`, `group keys`, `blocks` and `lifetimes`.
  * @property {string[]} accepted
  * @property {Record<string, string>} [identities] By user. Release 0.7 has saved none.
  * @property {Record<string, string>} apps What only one kind of app understands.

@@ -59,7 +59,7 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
     if (!listed || !isSameDevice(listed, keys.own.keys)) throw wrongCode();
     const { backups, isDamaged } = await loadBackups(home, chain, [keys], selection);
 
-    const { records, renewed } = await followContacts(home.api, backups, merge(backups.map((one) => one.records)));
+    const { records, ...people } = await followContacts(home.api, backups, merge(backups.map((one) => one.records)));
     const contents = backups.flatMap((backup) => backup.contents).reverse().map((one) => readContent(fromBase64(one)));
     const apps = Object.assign({}, ...backups.map((backup) => backup.apps).reverse());
     const { chats = [], language, shows } = apps.browser ? parse(fromBase64(apps.browser)) : /** @type {any} */ ({});
@@ -81,13 +81,14 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
     // The operator may still repair a damaged backup, so it stays.
     await client.database.keepBackupState({ apps, absorbed: isDamaged ? [] : backups.map(({ device }) => device) });
     const accepted = backups.flatMap((backup) => backup.accepted);
-    await client.takeRecovery({ identity: chain.heads[1], contents, accepted, witnesses, renewed });
+    const savedAtMs = backups[0]?.savedAtMs;
+    await client.takeRecovery({ identity: chain.heads[1], contents, accepted, witnesses, savedAtMs, ...people });
     await client.knowCode(`${keys.own.device}`);
     await publishPrekey(home, keys);
     await changeChain(home, { added: own, signer: keys.own, removes: () => removesOthers });
     if (removesOthers) await endOtherLogins(home, own.device);
     await client.ownChain();
-    return { savedAtMs: backups[0]?.savedAtMs, count: records.filter(({ content }) => content).length };
+    return { savedAtMs, count: records.filter(({ content }) => content).length };
 }
 
 /**

@@ -1,5 +1,6 @@
 // How a device takes identities from backups and from answers. These tests need no node.
 
+import { noteBlock } from "../../../Sources/Web/device/blocks.js";
 import { takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
 import { agreeToPerson, takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
 import { forBackup, takeRecovery } from "../../../Sources/Web/device/recovery.js";
@@ -8,6 +9,7 @@ import { State } from "../../../Sources/Web/device/state.js";
 import { trustOf } from "../../../Sources/Web/device/trust.js";
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { append, emptyChain, makeEntry } from "../../../Sources/Web/encryption/chain.js";
+import { readContent, writeContent } from "../../../Sources/Web/encryption/content.js";
 import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
 import { followContacts } from "../../../Sources/Web/recovery/contacts.js";
@@ -49,6 +51,21 @@ test("identities: a recovery warns of a new one, and believes only the receipts 
     same(records[0].loss, { reason: "newIdentity", readers: ["erin"] });
     await takeRecovery(state, { identity: new Uint8Array(32), contents: [], accepted: [], witnesses: [], renewed });
     same(state.updates.flatMap((/** @type {any} */ { message }) => message?.content.event.event ?? []), ["newIdentity"]);
+});
+
+test("identities: a recovery keeps the times of blocks, and dates a later one to the backup", async () => {
+    const [lost, state] = [await newState(), await newState()];
+    noteBlock(lost, "erin", true, 10);
+    noteBlock(lost, "erin", false, 20);
+    noteBlock(lost, "finn", true, 30);
+    const contents = (await forBackup(lost)).contents.map((content) => readContent(writeContent(content)));
+    const sample = await load("../released/records/backup-blocks");
+    same(contents, [readContent(new TextEncoder().encode(JSON.stringify(sample)))]);
+    const identity = new Uint8Array(32);
+    state.nowMs = 50;
+    await takeRecovery(state, { identity, contents, accepted: [], witnesses: [], blocked: ["erin"], savedAtMs: 40 });
+    const blocks = state.self.blocks?.map(({ user, startMs, endMs }) => `${user} ${endMs ? "ends" : startMs}`);
+    same(blocks, ["erin 10", "erin ends", "finn 30", "erin 40", "finn ends"]);
 });
 
 /** @type {Record<string, (state: State) => unknown>} */

@@ -24,6 +24,7 @@ struct ContactChanges: Sendable {
 
     /// Those who are not blocked and have never lost a device. They can open what was written to them.
     let steady: Set<String>
+    let blocked: Set<String>
     /// Those with an identity that no backup knows. A name's new holder has a warning of its own.
     private let renewed: [UserName]
 
@@ -52,7 +53,8 @@ struct ContactChanges: Sendable {
             }
             open = Array(open.dropFirst(max(1, answer.keys.count)))
         }
-        return ContactChanges(steady: steady.subtracting(try await client.blockedUsers()), renewed: renewed)
+        let blocked: Set<String> = Set(try await client.blockedUsers())
+        return ContactChanges(steady: steady.subtracting(blocked), blocked: blocked, renewed: renewed)
     }
 
     /// A message with one tick counts as lost if its reader is renewed.

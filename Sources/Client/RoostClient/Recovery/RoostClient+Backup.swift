@@ -126,8 +126,10 @@ extension RoostClient {
 
     private func backupHead(parts: [BackupFormat.Part], apps: [String: Data]) throws -> BackupFormat.Head {
         guard let session = machine?.encryption else { throw Failure.notLoggedIn }
-        let contents: [Content] =
+        var contents: [Content] =
             try session.trustForBackup + read { try $0.lifetimes(where: "lifetime + lifetimeChangedAt > 0", []) }
+        let blocks: BlockTimes = try read { try PastBlocks($0).times() }
+        if !blocks.entries.isEmpty { contents.append(.blocks(blocks)) }
         return BackupFormat.Head(
             savedAtMs: 0, parts: parts, contents: try contents.map { Data(try $0.json()) },
             accepted: session.acceptedPeople.map(\.text), apps: apps, identities: ContactChanges.identities(in: session)

@@ -54,6 +54,7 @@ extension RoostClient {
         try step { step in
             try opened.absorb(into: step.history, contacts)
             try restore(heads, with: keys, in: step.history)
+            try PastBlocks(step.history).recover(from: heads, blocked: contacts.blocked)
             try contacts.warn(in: step.history, machine?.encryption)
         }
         try await wait(to: "publish this device's keys") { state == .ready }

@@ -37,6 +37,20 @@ struct PastBlocks {
         try history.setValue(BlockTimes(times().entries + more.entries).entries, named: PastBlocks.name)
     }
 
+    /// A block that the backups lack may have begun as soon as the last one was saved.
+    func recover(from heads: [BackupFormat.Head], blocked: Set<String>) throws {
+        var saved: BlockTimes = BlockTimes()
+        for case .blocks(let more) in heads.flatMap(\.contents).map({ Content(Array($0)) }) {
+            saved = BlockTimes(saved.entries + more.entries)
+        }
+        let savedAt: UInt64 = UInt64(clamping: heads.map(\.savedAtMs).max() ?? 0)
+        for user in blocked.sorted() where !saved.contains(user, at: UInt64.max) {
+            saved = saved.noting(user, isBlocked: true, at: savedAt)
+        }
+        try add(saved)
+        try add(times().following(blocked, at: UInt64(clamping: history.nodeTime)))
+    }
+
     func tellOwnDevices() throws {
         let times: BlockTimes = try times()
         if !times.entries.isEmpty { try history.write(.blocks(times), to: history.user) }
