@@ -60,10 +60,13 @@ class Closing(Globe):
         return self.operate(self.europe, "region", "close", "asia", "--yes", *words or ["--into", "europe"], code=code)
 
     def switch_off(self):
+        cluster = ask(self.asia, "GET /readyz").json["cluster"]
         for node in self.asians:
             node.kill()
         self.assertIn("No group and no contact", self.operate(self.europe, "region", "unlink", "asia", "--yes"))
         regions.wait_until_linked([self.europe])
+        # A terminal of release 0.7 finds its device by this list alone.
+        self.assertEqual(ask(self.europe, "GET /readyz").json["regions"], [cluster])
         self.bob.node = self.europe
 
     def test_a_busy_group_keeps_its_order(self):

@@ -28,7 +28,6 @@ final class NodeHealth: HealthService {
         var pulses: [LoopLiveness] = []
         var cluster: ClusterID?
         var regions: [ClusterID] = []
-        var formerRegions: [ClusterID] = []
         var arrears: [String] = []
         var isDrained: Bool = false
         var observer: (@Sendable () -> Void)?
@@ -77,9 +76,11 @@ final class NodeHealth: HealthService {
     func adopt(_ record: EpochRecord) {
         gate.follow(record.restoration)
         // A device keeps the id of its first region, also after its user has moved out and that region was unlinked.
-        let regions: [ClusterID] = record.otherRegions.map(\.origin)
-        let former: [ClusterID] = record.regions.map(\.origin).filter { $0 != record.origin && !regions.contains($0) }
-        state.withLock { ($0.cluster, $0.regions, $0.formerRegions) = (record.origin, regions, former) }
+        var seen: Set<ClusterID> = [record.origin]
+        let regions: [ClusterID] = (record.otherRegions + record.regions).map(\.origin).filter {
+            seen.insert($0).inserted
+        }
+        state.withLock { ($0.cluster, $0.regions) = (record.origin, regions) }
         set(.restore, isRestoring ? "a restore is under way: if roost restore has stopped, run it again" : nil)
     }
 
@@ -95,8 +96,6 @@ final class NodeHealth: HealthService {
     var cluster: ClusterID? { state.withLock { $0.cluster } }
 
     var regions: [ClusterID] { state.withLock { $0.regions } }
-
-    var formerRegions: [ClusterID] { state.withLock { $0.formerRegions } }
 
     var arrears: [String] { state.withLock { $0.arrears } }
 
