@@ -13,7 +13,7 @@ from harness.build import REPORTS, ROOT
 from . import processes, subjects
 
 # Most tests wait for their nodes more than they compute.
-WORKERS = min(len(os.sched_getaffinity(0)) + 3, 12)
+WORKERS = min(len(os.sched_getaffinity(0)) + 4, 12)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -103,7 +103,7 @@ export function repair(state) {
 }
 
 /** @param {State} state @param {Unread} unread */
-function giveUp(state, { id, incoming, message }) {
+export function giveUp(state, { id, incoming, message }) {
     state.unread.delete(id);
     showInstead(state, incoming, "lost", message);
 }

@@ -223,6 +223,19 @@ class Closing(Globe):
             wait_for("the message", lambda: frame(socket, "message")["body"] == body(1))
         self.assertEqual(admin(self.europe, f"group?group={self.group}")["version"], 1)
 
+    def test_its_id_stays_known_after_a_restore_and_a_restart(self):
+        self.begin()
+        cluster = ask(self.asia, "GET /readyz").json["cluster"]
+        self.close()
+        self.switch_off()
+        self.operate(self.europe, "backup", self.europe.folder / "backups", "--pace", 100)
+        self.restore(self.europe)
+        for _ in "restored", "restarted":
+            wait_for("the id", lambda: ask(self.europe, "GET /readyz").json.get("regions") == [cluster])
+            self.europe.kill()
+            self.europe.start()
+            self.europe.wait_until_ready()
+
     def test_a_damaged_file_keeps_it_from_counting_as_empty(self):
         self.begin()
         # Then one pass is enough. A second could find that the damage has become an open loss.

@@ -53,8 +53,9 @@ extension RoostClient {
         try confirmRecoveryCode(keys.own.device.rawValue)
         try step { step in
             try opened.absorb(into: step.history, contacts)
+            let blocks: BlockTimes = try PastBlocks(step.history).recover(from: heads, blocked: contacts.blocked)
+            machine?.recover(blocks: blocks)
             try restore(heads, with: keys, in: step.history)
-            try PastBlocks(step.history).recover(from: heads, blocked: contacts.blocked)
             try contacts.warn(in: step.history, machine?.encryption)
         }
         try await wait(to: "publish this device's keys") { state == .ready }

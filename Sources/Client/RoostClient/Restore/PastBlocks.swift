@@ -38,7 +38,7 @@ struct PastBlocks {
     }
 
     /// A block that the backups lack may have begun as soon as the last one was saved.
-    func recover(from heads: [BackupFormat.Head], blocked: Set<String>) throws {
+    func recover(from heads: [BackupFormat.Head], blocked: Set<String>) throws -> BlockTimes {
         var saved: BlockTimes = BlockTimes()
         for case .blocks(let more) in heads.flatMap(\.contents).map({ Content(Array($0)) }) {
             saved = BlockTimes(saved.entries + more.entries)
@@ -49,6 +49,7 @@ struct PastBlocks {
         }
         try add(saved)
         try add(times().following(blocked, at: UInt64(clamping: history.nodeTime)))
+        return try times()
     }
 
     func tellOwnDevices() throws {

@@ -66,7 +66,7 @@ extension DeviceMachine {
     /// the messages open again when they are delivered.
     public func preview(_ messages: [ServerFrame.Message], keys: KeysAnswer) -> [EncryptedSession.Message] {
         let all: [Incoming] = messages.compactMap { Incoming($0, to: encryption.user) }
-        return encryption.keys.preview(all.filter { !wasBlocked($0) }, keys: keys, now: wall)
+        return encryption.keys.preview(all.filter { !blockedTimes.refuses($0) }, keys: keys, now: wall)
     }
 
     /// Fetches the chain of an account, for its safety number or its devices. It is there when
@@ -148,6 +148,12 @@ extension DeviceMachine {
     public mutating func recover(with code: RecoveryKeys, trust: [Content], now: Time) {
         advance(to: now)
         perform(encryption.recover(with: code, trust: trust, now: wall))
+    }
+
+    /// Takes the blocks that a recovery has brought. Copies that they refuse may wait here already.
+    public mutating func recover(blocks: BlockTimes) {
+        blockedTimes = blocks
+        perform(encryption.giveUpUnread { blocks.refuses($0) })
     }
 
     /// Begins a new chain with this unlinked device, because all others are lost. Ends with the notice `changeEnded`.

@@ -175,17 +175,11 @@ extension DeviceMachine {
             reports.echoes.echoed(incoming.body, in: incoming.place.to)
         } else if incoming.isControl, let report = Report(body: incoming.body) {
             take(report, from: incoming.place)
-        } else if wasBlocked(incoming) {
+        } else if blockedTimes.refuses(incoming) {
             if !incoming.isControl, let id = incoming.id { report(id, at: incoming.place, as: .lost) }
         } else {
             perform(encryption.receive(incoming, now: wall, random: &random))
         }
-    }
-
-    /// Whether a message comes again after a restore, and the nodes had dropped it for a block.
-    func wasBlocked(_ incoming: Incoming) -> Bool {
-        guard !incoming.place.to.isGroup, let time = NoteSlot.time(in: incoming.body) else { return false }
-        return blockedTimes.contains(incoming.place.from.text, at: time.milliseconds)
     }
 
     private mutating func takeEvent(_ message: ServerFrame.Message) {
@@ -198,6 +192,14 @@ extension DeviceMachine {
         } catch {
             encryption.count(error.code)
         }
+    }
+}
+
+extension BlockTimes {
+    /// Whether a message comes again after a restore, and the nodes had dropped it for a block.
+    func refuses(_ incoming: Incoming) -> Bool {
+        guard !incoming.place.to.isGroup, let time = NoteSlot.time(in: incoming.body) else { return false }
+        return contains(incoming.place.from.text, at: time.milliseconds)
     }
 }
 

@@ -35,6 +35,16 @@ extension EncryptedSession {
         return finish()
     }
 
+    /// Stops asking for unread messages that must not be shown, and counts them as lost.
+    public mutating func giveUpUnread(where isRefused: (Incoming) -> Bool) -> [Action] {
+        for waiting in unread where isRefused(waiting.incoming) {
+            dropUnread(waiting.id)
+            guard let message = waiting.incoming.id, !waiting.incoming.isControl else { continue }
+            output.transaction.append(.lost(waiting.incoming.place, message))
+        }
+        return finish()
+    }
+
     /// After a recovery no other device has the messages that waited. So the last question for one stays open as long
     /// as its author keeps a copy.
     func awaitsAuthor(of waiting: UnreadMessage, now: WallTime) -> Bool {

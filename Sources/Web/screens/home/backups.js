@@ -21,12 +21,12 @@ export class Backups {
     /** @param {import("./home.js").Home} home */
     constructor(home) {
         this.#home = home;
-        for (const type of ["entries", "online", "trust"]) home.addEventListener(type, () => this.#plan());
+        for (const type of ["entries", "online", "trust"]) home.addEventListener(type, () => this.plan());
         // A phone may not run the page again.
         document.addEventListener("visibilitychange", () => document.hidden && this.#timer && this.#run());
     }
 
-    #plan() {
+    plan() {
         this.#timer ??= setTimeout(() => this.#run(), Math.max(quietMs, this.#nextAtMs - performance.now()));
     }
 
@@ -42,7 +42,7 @@ export class Backups {
                 this.#nextAtMs += pauseMaxMs;
                 this.#home.note();
             }
-            this.#plan();
+            this.plan();
         });
     }
 

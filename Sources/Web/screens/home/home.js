@@ -292,6 +292,7 @@ export class Home extends EventTarget {
     /** @param {string} name @param {boolean} isBlocked */
     async setBlocked(name, isBlocked) {
         await this.api.request(isBlocked ? "PUT" : "DELETE", `blocks/${name}`);
+        this.backups.plan();
         await this.#refreshBlocks();
     }
 

@@ -28,14 +28,20 @@ final class NodeHealth: HealthService {
         var pulses: [LoopLiveness] = []
         var cluster: ClusterID?
         var regions: [ClusterID] = []
+        var formerRegions: [ClusterID] = []
         var arrears: [String] = []
         var isDrained: Bool = false
         var observer: (@Sendable () -> Void)?
     }
 
     let gate = RestorationGate()
+    /// Signals each ring of a cluster whose restore has ended.
+    let restoredRings: AsyncStream<Void>
+    private let restored: AsyncStream<Void>.Continuation
     private let state = Mutex(State())
     private let recordsReplayed = Atomic<Int>(0)
+
+    init() { (restoredRings, restored) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1)) }
 
     /// Sets the reason why this part keeps the node from serving clients; `nil` if it does not.
     func set(_ part: Part, _ reason: String?) {
@@ -76,13 +82,13 @@ final class NodeHealth: HealthService {
     func adopt(_ record: EpochRecord) {
         gate.follow(record.restoration)
         // A device keeps the id of its first region, also after its user has moved out and that region was unlinked.
-        var seen: Set<ClusterID> = [record.origin]
-        let regions: [ClusterID] = (record.otherRegions + record.regions).map(\.origin).filter {
-            seen.insert($0).inserted
-        }
+        let regions: [ClusterID] = (record.otherRegions + record.regions).map(\.origin)
         state.withLock { ($0.cluster, $0.regions) = (record.origin, regions) }
+        if record.restoration?.isUnderWay == false { restored.yield() }
         set(.restore, isRestoring ? "a restore is under way: if roost restore has stopped, run it again" : nil)
     }
+
+    func set(formerRegions: [ClusterID]) { state.withLock { $0.formerRegions = formerRegions } }
 
     func set(arrears: [String]) { state.withLock { $0.arrears = arrears } }
 
@@ -95,7 +101,11 @@ final class NodeHealth: HealthService {
 
     var cluster: ClusterID? { state.withLock { $0.cluster } }
 
-    var regions: [ClusterID] { state.withLock { $0.regions } }
+    var regions: [ClusterID] {
+        let (own, all): (ClusterID?, [ClusterID]) = state.withLock { ($0.cluster, $0.regions + $0.formerRegions) }
+        var seen: Set<ClusterID?> = [own]
+        return all.filter { seen.insert($0).inserted }
+    }
 
     var arrears: [String] { state.withLock { $0.arrears } }
 

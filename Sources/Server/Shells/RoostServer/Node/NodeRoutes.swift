@@ -82,7 +82,9 @@ struct NodeRoutes {
             AccountRelay(mailboxes: mailboxes, control: control), FileBackupResources(control: control, media: media),
             ChangeRelay(control: control, losses: losses),
         ])
-        let own: [any Service] = [DeletionRounds(deletion: deletion), meter]
+        let own: [any Service] = [
+            DeletionRounds(deletion: deletion), FormerRegions(registers: registers, health: health), meter,
+        ]
         (admin, services) = (administration.router, administration.services + expiry + own)
     }
 }
