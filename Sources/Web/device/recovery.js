@@ -1,9 +1,8 @@
 import { toBase64 } from "../encryption/bytes.js";
-import { addBlocks, followBlocks, listBlocks, wasBlocked } from "./blocks.js";
+import { addBlocks, followBlocks, listBlocks } from "./blocks.js";
 import { write } from "./drafts.js";
 import { lostIdentities, meet, takeLostIdentities } from "./going-back.js";
 import { takeVerified, tellOfIdentity, verifiedMarks } from "./keys.js";
-import { giveUp } from "./repair.js";
 import { groupKeysForNewDevice, takeGroupKeys } from "./sender-keys.js";
 
 // What a backup keeps of the person's decisions. It has no keys of sessions or groups.
@@ -51,7 +50,6 @@ export async function takeRecovery(state, recovery) {
     for (const name of witnesses) write(state, name, { type: "latest request", beforeMs });
     recoverBlocks(state, contents, blocked, savedAtMs);
     followBlocks(state, blocked, Number(beforeMs));
-    for (const unread of state.unread.all) if (wasBlocked(state, unread.incoming)) giveUp(state, unread);
 }
 
 /**

@@ -103,7 +103,7 @@ export function repair(state) {
 }
 
 /** @param {State} state @param {Unread} unread */
-export function giveUp(state, { id, incoming, message }) {
+function giveUp(state, { id, incoming, message }) {
     state.unread.delete(id);
     showInstead(state, incoming, "lost", message);
 }

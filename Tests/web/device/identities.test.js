@@ -3,13 +3,10 @@
 import { noteBlock } from "../../../Sources/Web/device/blocks.js";
 import { takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
 import { agreeToPerson, takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
-import { incomingOf } from "../../../Sources/Web/device/receiving.js";
 import { forBackup, takeRecovery } from "../../../Sources/Web/device/recovery.js";
-import { keepUnread } from "../../../Sources/Web/device/repair.js";
 import { compose, sealDrafts } from "../../../Sources/Web/device/sending.js";
 import { State } from "../../../Sources/Web/device/state.js";
 import { trustOf } from "../../../Sources/Web/device/trust.js";
-import { noteOf, withNote } from "../../../Sources/Web/encryption/body.js";
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { append, emptyChain, makeEntry } from "../../../Sources/Web/encryption/chain.js";
 import { readContent, writeContent } from "../../../Sources/Web/encryption/content.js";
@@ -66,14 +63,9 @@ test("identities: a recovery keeps the times of blocks, and dates a later one to
     same(contents, [readContent(new TextEncoder().encode(JSON.stringify(sample)))]);
     const identity = new Uint8Array(32);
     state.nowMs = 50;
-    for (const atMs of [15, 25]) {
-        const body = withNote(Uint8Array.of(1, 1, 1), atMs);
-        keepUnread(state, incomingOf(state, { from: "erin", body }), toBase64(new Uint8Array(16).fill(atMs)));
-    }
     await takeRecovery(state, { identity, contents, accepted: [], witnesses: [], blocked: ["erin"], savedAtMs: 40 });
     const blocks = state.self.blocks?.map(({ user, startMs, endMs }) => `${user} ${endMs ? "ends" : startMs}`);
     same(blocks, ["erin 10", "erin ends", "finn 30", "erin 40", "finn ends"]);
-    same(state.unread.all.map(({ incoming }) => noteOf(incoming.body)), [25]);
 });
 
 /** @type {Record<string, (state: State) => unknown>} */

@@ -97,7 +97,8 @@ extension RoostClient {
             }
         }
         // Messages that wait for another device of the account come here too.
-        for id in machine?.encryption.unreadIDs ?? [] where try history.hasRead(id) { machine?.forget(id) }
+        let unread: [MessageID] = machine?.encryption.unreadMessages.compactMap(\.id) ?? []
+        for id in unread where try history.hasRead(id) { machine?.forget(id) }
         for user in heads.flatMap(\.accepted).compactMap({ UserName($0) }) { machine?.accept(user) }
         machine?.recover(with: keys, trust: contents, now: now)
         try history.dismissNotices { notice in

@@ -153,7 +153,11 @@ extension DeviceMachine {
     /// Takes the blocks that a recovery has brought. Copies that they refuse may wait here already.
     public mutating func recover(blocks: BlockTimes) {
         blockedTimes = blocks
-        perform(encryption.giveUpUnread { blocks.refuses($0) })
+        for incoming in encryption.unreadMessages where blocks.refuses(incoming) {
+            guard let id = incoming.id else { continue }
+            forget(id)
+            if !incoming.isControl { report(id, at: incoming.place, as: .lost) }
+        }
     }
 
     /// Begins a new chain with this unlinked device, because all others are lost. Ends with the notice `changeEnded`.

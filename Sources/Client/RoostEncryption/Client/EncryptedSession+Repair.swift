@@ -79,7 +79,7 @@ extension EncryptedSession {
     public mutating func forget(_ message: MessageID) -> [Action] {
         let draft: DraftID? = copies.remove(message)
         if let index = drafts.firstIndex(where: { $0.id == draft && $0.posted == nil }) { drop(index) }
-        for waiting in unread where waiting.message == message { dropUnread(waiting.id) }
+        for waiting in unread where (waiting.message ?? waiting.incoming.id) == message { dropUnread(waiting.id) }
         return finish()
     }
 

@@ -11,7 +11,7 @@ extension EncryptedSession {
     public var acceptedPeople: [UserName] { people.filter { $0.value.isAccepted }.keys.sorted() }
 
     /// The messages that wait for their repair.
-    public var unreadIDs: [MessageID] { unread.compactMap(\.message) }
+    public var unreadMessages: [Incoming] { unread.map(\.incoming) }
 
     /// Trusts the own chain if it lists the code and this device, and takes ``trustForBackup`` of the backups.
     public mutating func recover(with code: RecoveryKeys, trust: [Content], now: WallTime) -> [Action] {
@@ -32,16 +32,6 @@ extension EncryptedSession {
         if !wasListed { showEarlyMessages() }
         announceChain(now: now)
         fetchKeys(of: user)
-        return finish()
-    }
-
-    /// Stops asking for unread messages that must not be shown, and counts them as lost.
-    public mutating func giveUpUnread(where isRefused: (Incoming) -> Bool) -> [Action] {
-        for waiting in unread where isRefused(waiting.incoming) {
-            dropUnread(waiting.id)
-            guard let message = waiting.incoming.id, !waiting.incoming.isControl else { continue }
-            output.transaction.append(.lost(waiting.incoming.place, message))
-        }
         return finish()
     }
 
