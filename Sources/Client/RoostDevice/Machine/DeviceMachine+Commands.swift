@@ -154,9 +154,11 @@ extension DeviceMachine {
     public mutating func recover(blocks: BlockTimes) {
         blockedTimes = blocks
         for incoming in encryption.unreadMessages where blocks.refuses(incoming) {
-            guard let id = incoming.id else { continue }
-            forget(id)
-            if !incoming.isControl { report(id, at: incoming.place, as: .lost) }
+            perform(encryption.forget(arrival: incoming))
+            guard let id = incoming.id, !incoming.isControl else { continue }
+            // Only a listed device has a line for it.
+            if encryption.isListed { step.history.append(.lost(incoming.place, id)) }
+            report(id, at: incoming.place, as: .lost)
         }
     }
 

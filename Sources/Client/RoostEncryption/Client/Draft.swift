@@ -108,6 +108,13 @@ struct UnreadMessage: Equatable, Sendable {
     var tries = 0
     /// `nil` before the connection has drained.
     var nextTryAt: WallTime?
+
+    /// After a recovery no other device has the messages that waited. So the last question for one stays open as long
+    /// as its author keeps a copy.
+    func awaitsAuthor(now: WallTime) -> Bool {
+        let sentAt: WallTime = incoming.place.sentAt
+        return tries == UnreadMessage.triesMax && sentAt <= now && now.since(sentAt) < SentCopy.lifetime
+    }
 }
 
 /// Facts about a person besides the keys.

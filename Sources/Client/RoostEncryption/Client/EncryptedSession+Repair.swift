@@ -7,7 +7,7 @@ extension EncryptedSession {
         let asked = Set(unread.filter { $0.tries > 0 && now < $0.nextTryAt ?? 0 }.map(\.incoming.repairPeer))
         for index in unread.indices {
             guard let message = unread[index].message, let at = unread[index].nextTryAt, now >= at else { continue }
-            if awaitsAuthor(of: unread[index], now: now) { continue }
+            if unread[index].awaitsAuthor(now: now), keys.ownChain.wasRecovered(keys.own.device) { continue }
             guard canAsk(for: unread[index].incoming.place, now: now) else { continue }
             let writer = unread[index].incoming.repairPeer
             guard !asked.contains(writer), due[writer, default: []].count < Content.listMax else { continue }
@@ -79,7 +79,7 @@ extension EncryptedSession {
     public mutating func forget(_ message: MessageID) -> [Action] {
         let draft: DraftID? = copies.remove(message)
         if let index = drafts.firstIndex(where: { $0.id == draft && $0.posted == nil }) { drop(index) }
-        for waiting in unread where (waiting.message ?? waiting.incoming.id) == message { dropUnread(waiting.id) }
+        for waiting in unread where waiting.message == message { dropUnread(waiting.id) }
         return finish()
     }
 

@@ -35,12 +35,10 @@ extension EncryptedSession {
         return finish()
     }
 
-    /// After a recovery no other device has the messages that waited. So the last question for one stays open as long
-    /// as its author keeps a copy.
-    func awaitsAuthor(of waiting: UnreadMessage, now: WallTime) -> Bool {
-        let sentAt: WallTime = waiting.incoming.place.sentAt
-        return waiting.tries == UnreadMessage.triesMax && sentAt <= now && now.since(sentAt) < SentCopy.lifetime
-            && keys.ownChain.wasRecovered(keys.own.device)
+    /// Stops waiting for this arrival of a message. Another one with the same id stays.
+    public mutating func forget(arrival: Incoming) -> [Action] {
+        for waiting in unread where waiting.incoming == arrival { dropUnread(waiting.id) }
+        return finish()
     }
 }
 
