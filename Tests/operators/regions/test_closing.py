@@ -66,7 +66,7 @@ class Closing(Globe):
         self.assertIn("No group and no contact", self.operate(self.europe, "region", "unlink", "asia", "--yes"))
         regions.wait_until_linked([self.europe])
         # A terminal of release 0.7 finds its device by this list alone.
-        self.assertEqual(ask(self.europe, "GET /readyz").json["regions"], [cluster])
+        wait_for("the closed region", lambda: ask(self.europe, "GET /readyz").json.get("regions") == [cluster])
         self.bob.node = self.europe
 
     def test_a_busy_group_keeps_its_order(self):

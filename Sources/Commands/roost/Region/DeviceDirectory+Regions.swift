@@ -5,9 +5,10 @@ import RoostConnection
 extension DeviceDirectory {
     private struct Clusters: Decodable {
         let regions: [String]?
+        let formerRegions: [String]?
         let clusters: [String]?
 
-        var all: [String] { (regions ?? []) + (clusters ?? []) }
+        var all: [String] { [regions, formerRegions, clusters].flatMap { $0 ?? [] } }
     }
 
     /// The known directory of another region of the same service, or else this one. So a traveller keeps the device.

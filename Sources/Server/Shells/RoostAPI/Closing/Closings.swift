@@ -2,7 +2,7 @@ import RoostCore
 import RoostRegisters
 import RoostTransport
 
-/// The regions that are being closed. Each region has a copy. An entry means nothing once its region is retired.
+/// The regions that are being closed. Each region has a copy. A retired region's entry only names it.
 package struct Closings: ClusterRecord {
     package struct Entry: Codable, Equatable, Sendable {
         /// The name of the region that takes the data.
@@ -24,6 +24,9 @@ package struct Closings: ClusterRecord {
     package init(in registers: any RegisterService) async throws(Denial) {
         self = try await registers.record(Closings.self, key: Self.key) ?? Closings()
     }
+
+    /// The regions whose closing has ended.
+    package var emptied: [ClusterID] { entries.filter { $0.value.isEmpty }.keys.sorted().compactMap { ClusterID($0) } }
 
     package subscript(region: ClusterID) -> Entry? {
         get { entries["\(region)"] }

@@ -29,19 +29,20 @@ final class NodeHealth: HealthService {
         var cluster: ClusterID?
         var regions: [ClusterID] = []
         var formerRegions: [ClusterID] = []
+        var closedRegions: [ClusterID] = []
         var arrears: [String] = []
         var isDrained: Bool = false
         var observer: (@Sendable () -> Void)?
     }
 
     let gate = RestorationGate()
-    /// Signals each ring of a cluster whose restore has ended.
-    let restoredRings: AsyncStream<Void>
-    private let restored: AsyncStream<Void>.Continuation
+    /// The regions of each ring that follows an unlink or a restore.
+    let regionsAfterChanges: AsyncStream<[Region]>
+    private let changes: AsyncStream<[Region]>.Continuation
     private let state = Mutex(State())
     private let recordsReplayed = Atomic<Int>(0)
 
-    init() { (restoredRings, restored) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1)) }
+    init() { (regionsAfterChanges, changes) = AsyncStream<[Region]>.makeStream(bufferingPolicy: .bufferingNewest(1)) }
 
     /// Sets the reason why this part keeps the node from serving clients; `nil` if it does not.
     func set(_ part: Part, _ reason: String?) {
@@ -82,13 +83,14 @@ final class NodeHealth: HealthService {
     func adopt(_ record: EpochRecord) {
         gate.follow(record.restoration)
         // A device keeps the id of its first region, also after its user has moved out and that region was unlinked.
-        let regions: [ClusterID] = (record.otherRegions + record.regions).map(\.origin)
-        state.withLock { ($0.cluster, $0.regions) = (record.origin, regions) }
-        if record.restoration?.isUnderWay == false { restored.yield() }
+        let regions: [ClusterID] = record.otherRegions.map(\.origin)
+        let former: [ClusterID] = record.regions.map(\.origin).filter { $0 != record.origin && !regions.contains($0) }
+        state.withLock { ($0.cluster, $0.regions, $0.formerRegions) = (record.origin, regions, former) }
+        if !isRestoring, record.restoration != nil || !former.isEmpty { changes.yield(record.regions) }
         set(.restore, isRestoring ? "a restore is under way: if roost restore has stopped, run it again" : nil)
     }
 
-    func set(formerRegions: [ClusterID]) { state.withLock { $0.formerRegions = formerRegions } }
+    func set(closedRegions: [ClusterID]) { state.withLock { $0.closedRegions = closedRegions } }
 
     func set(arrears: [String]) { state.withLock { $0.arrears = arrears } }
 
@@ -102,10 +104,11 @@ final class NodeHealth: HealthService {
     var cluster: ClusterID? { state.withLock { $0.cluster } }
 
     var regions: [ClusterID] {
-        let (own, all): (ClusterID?, [ClusterID]) = state.withLock { ($0.cluster, $0.regions + $0.formerRegions) }
-        var seen: Set<ClusterID?> = [own]
-        return all.filter { seen.insert($0).inserted }
+        let now: State = state.withLock { $0 }
+        return now.regions + now.closedRegions.filter { $0 != now.cluster && !now.regions.contains($0) }
     }
+
+    var formerRegions: [ClusterID] { state.withLock { $0.formerRegions } }
 
     var arrears: [String] { state.withLock { $0.arrears } }
 

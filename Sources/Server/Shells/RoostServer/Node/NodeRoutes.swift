@@ -83,7 +83,7 @@ struct NodeRoutes {
             ChangeRelay(control: control, losses: losses),
         ])
         let own: [any Service] = [
-            DeletionRounds(deletion: deletion), FormerRegions(registers: registers, health: health), meter,
+            DeletionRounds(deletion: deletion), ClosedRegions(registers: registers, health: health), meter,
         ]
         (admin, services) = (administration.router, administration.services + expiry + own)
     }

@@ -19,7 +19,7 @@ package struct HealthAnswer {
             let isStrict: Bool = query.split(separator: "&").contains { $0.prefix { $0 != "=" } == "caught-up" }
             self.init(
                 obstacles: health.obstacles + (isStrict ? health.arrears : []), cluster: health.cluster,
-                regions: health.regions)
+                regions: health.regions, former: health.formerRegions)
         default: return nil
         }
     }
@@ -30,13 +30,14 @@ package struct HealthAnswer {
         body = ByteBuffer(string: (isGood ? ["ok"] : faults).joined(separator: "\n") + "\n")
     }
 
-    private init(obstacles: [String], cluster: ClusterID?, regions: [ClusterID]) {
+    private init(obstacles: [String], cluster: ClusterID?, regions: [ClusterID], former: [ClusterID]) {
         struct Readiness: Encodable {
             let cluster: String?
             let draft: Bool? = RoostVersion.isDraft ? true : nil
             let ready: Bool
             let reasons: [String]
             let regions: [String]?
+            let formerRegions: [String]?
         }
         isGood = obstacles.isEmpty
         contentType = "application/json; charset=utf-8"
@@ -45,7 +46,8 @@ package struct HealthAnswer {
         do {
             let readiness = Readiness(
                 cluster: cluster?.description, ready: isGood, reasons: obstacles,
-                regions: regions.isEmpty ? nil : regions.map(\.description))
+                regions: regions.isEmpty ? nil : regions.map(\.description),
+                formerRegions: former.isEmpty ? nil : former.map(\.description))
             body = ByteBuffer(bytes: try encoder.encode(readiness))
         } catch {
             preconditionFailure("texts were not encodable as JSON: \(error)")

@@ -12,8 +12,10 @@ public protocol HealthService: Sendable {
     /// The id by which clients know the node's cluster; `nil` before it has a ring.
     var cluster: ClusterID? { get }
 
-    /// The same ids of the other regions, also of unlinked ones.
+    /// The same ids of the other regions.
     var regions: [ClusterID] { get }
+    /// Those of the unlinked regions.
+    var formerRegions: [ClusterID] { get }
 
     /// What a restarted node has yet to fetch from the others; empty once it has caught up.
     var arrears: [String] { get }
@@ -28,6 +30,9 @@ public protocol HealthService: Sendable {
 extension HealthService {
     /// None by default.
     public var regions: [ClusterID] { [] }
+
+    /// None by default.
+    public var formerRegions: [ClusterID] { [] }
 
     /// None by default.
     public var arrears: [String] { [] }
