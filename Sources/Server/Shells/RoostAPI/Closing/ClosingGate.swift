@@ -54,7 +54,7 @@ package final class ClosingGate: Sendable {
             let closings: Closings = try await Closings(in: registers)
             var closing: Closings.Entry? = closings[region]
             for other in registers.otherRegions where closing == nil && closings[other] != nil {
-                if let whole, try await Self.leads(whole, to: other, in: registers) { closing = closings[other] }
+                if let whole, try await registers.leads(whole, to: other) { closing = closings[other] }
             }
             if let closing {
                 ClosingRefusal.note(closing)
@@ -70,20 +70,5 @@ package final class ClosingGate: Sendable {
     package func settle() async throws {
         let earlier: Set<UInt64> = state.withLock { $0.open }
         while state.withLock({ !$0.open.isDisjoint(with: earlier) }) { try await Task.sleep(for: .milliseconds(10)) }
-    }
-
-    /// Whether a name or a handle is in a region, or would be created there: by its last move, or else by its claim.
-    private static func leads(_ whole: Address, to region: ClusterID, in registers: any RegisterService) async throws
-        -> Bool
-    {
-        if let home = try await registers.region(of: whole) { return home == region }
-        if let name = whole.user, let mark = try await registers.pinned(to: region).homeMark(of: name) {
-            return mark.stage == .here
-        }
-        for each in registers.everywhere {
-            let claim: [UInt8] = try await each.perform(.read(HomeChange.claim(of: whole))).value()
-            if HomeMark(stored: claim)?.region == region { return true }
-        }
-        return false
     }
 }

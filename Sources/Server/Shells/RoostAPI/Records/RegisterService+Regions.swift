@@ -34,6 +34,19 @@ extension RegisterService {
         try await homeMark(of: name)?.stage ?? .here != .here
     }
 
+    /// Whether a name or a handle is in a region, or would be created there: by its last move, or else by its claim.
+    func leads(_ whole: Address, to region: ClusterID) async throws(Denial) -> Bool {
+        if let home = try await self.region(of: whole) { return home == region }
+        if let name = whole.user, let mark = try await pinned(to: region).homeMark(of: name) {
+            return mark.stage == .here
+        }
+        for each in everywhere {
+            let claim: [UInt8] = try await each.perform(.read(HomeChange.claim(of: whole))).value()
+            if HomeMark(stored: claim)?.region == region { return true }
+        }
+        return false
+    }
+
     /// The marks of all regions.
     func homeMarks(of name: UserName) async throws(Denial) -> [HomeMark] {
         var marks: [HomeMark] = []

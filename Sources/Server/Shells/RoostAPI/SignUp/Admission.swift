@@ -130,20 +130,11 @@ public struct Admission: Sendable {
     /// Creates an account, whatever the mode is.
     package func create(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) {
         let account: Account = try await prepare(name, make)
-        guard await hasOpenLoss(), try await isLost(name) else { return try await store(account) }
-        // Those who wrote to the lost account get no receipt, and would take this one for it. So the time comes first.
-        let (mark, now): (Address, WallTime) = (Address(name).part(.returned), WallClock.now)
-        do {
-            // Without an account, only a request to one region finds the register.
-            if try await !registers.local.isFenced(name) {
-                try await registers.local.raiseReleaseTime(at: mark, to: now)
-            }
-        } catch {
-            throw .unavailable
+        if await hasOpenLoss(), try await isLost(name) {
+            // Those who wrote to the lost account get no receipt, and would take this one for it.
+            try await date(.returned, of: name, at: WallClock.now)
         }
         try await store(account)
-        // Another region may have become the home.
-        if !registers.otherRegions.isEmpty { await date(mark, at: now) }
     }
 
     private func prepare(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) -> Account {
@@ -173,8 +164,10 @@ public struct Admission: Sendable {
     }
 
     private func store(_ account: Account) async throws(Denial) {
-        let released: WallTime? =
-            registers.otherRegions.isEmpty ? nil : try await access.releaseTime(ofFree: account.name)
+        // The former holder may have lived in another region than the next one.
+        if !registers.otherRegions.isEmpty, let released = try await access.releaseTime(ofFree: account.name) {
+            try await date(.released, of: account.name, at: released)
+        }
         do throws(Denial) {
             try await access.change(account.name, .create(account))
         } catch {
@@ -182,19 +175,20 @@ public struct Admission: Sendable {
             guard error == .nameTaken, try await access.account(named: account.name)?.password == account.password
             else { throw error }
         }
-        // The former holder may have lived in another region, and an earlier one in this. Only the creation of the
-        // account decides which region needs the time.
-        if let released { await date(Address(account.name).part(.released), at: released) }
         await onCreated(account.name)
     }
 
-    private func date(_ mark: Address, at time: WallTime) async {
-        for _ in 0..<3 {
-            do {
-                return try await registers.raiseReleaseTime(at: mark, to: time)
-            } catch {
-                // The account exists, so the sign-up has succeeded.
-            }
+    /// Writes a time into the next home of a free name, so that no account exists without it. A rival that claims the
+    /// name for another region has done the same there.
+    private func date(_ kind: StoredKind, of name: UserName, at time: WallTime) async throws(Denial) {
+        var home: any RegisterService = registers.local
+        for other in registers.otherRegions {
+            if try await registers.leads(Address(name), to: other) { home = registers.pinned(to: other) }
+        }
+        do {
+            try await home.raiseReleaseTime(at: Address(name).part(kind), to: time)
+        } catch {
+            throw .unavailable
         }
     }
 
