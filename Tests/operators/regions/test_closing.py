@@ -223,18 +223,27 @@ class Closing(Globe):
             wait_for("the message", lambda: frame(socket, "message")["body"] == body(1))
         self.assertEqual(admin(self.europe, f"group?group={self.group}")["version"], 1)
 
-    def test_its_id_stays_known_after_a_restore_and_a_restart(self):
+    def test_its_id_stays_known_after_restores_a_restart_and_a_link(self):
         self.begin()
         cluster = ask(self.asia, "GET /readyz").json["cluster"]
+        # A restored region has another id in the ring than the one that its devices know.
+        self.operate(self.asia, "backup", self.asia.folder / "backups", "--pace", 100)
+        self.restore(self.asia)
+        self.link(self.europe, self.asia, "asia")
+        self.asia.wait_until_ready()
+        regions.wait_until_linked([self.europe, self.asia])
         self.close()
-        self.switch_off()
         self.operate(self.europe, "backup", self.europe.folder / "backups", "--pace", 100)
-        self.restore(self.europe)
+        self.switch_off()
+        self.restore(self.europe, "--alone")
         for _ in "restored", "restarted":
             wait_for("the id", lambda: ask(self.europe, "GET /readyz").json.get("regions") == [cluster])
             self.europe.kill()
             self.europe.start()
             self.europe.wait_until_ready()
+        africa = self.enterContext(self.cluster(2)).nodes[0]
+        regions.link(self.europe, africa, "africa")
+        wait_for("the id", lambda: cluster in ask(africa, "GET /readyz").json.get("regions", []))
 
     def test_a_damaged_file_keeps_it_from_counting_as_empty(self):
         self.begin()

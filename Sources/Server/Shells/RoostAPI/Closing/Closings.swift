@@ -25,9 +25,6 @@ package struct Closings: ClusterRecord {
         self = try await registers.record(Closings.self, key: Self.key) ?? Closings()
     }
 
-    /// The regions whose closing has ended.
-    package var emptied: [ClusterID] { entries.filter { $0.value.isEmpty }.keys.sorted().compactMap { ClusterID($0) } }
-
     package subscript(region: ClusterID) -> Entry? {
         get { entries["\(region)"] }
         set { entries["\(region)"] = newValue }

@@ -165,6 +165,8 @@ struct RegionCloser: Sendable {
             closings[source.id] = order.entry
             stored = closings
         }
+        let isClosed: Bool = order.entry?.isEmpty == true
+        try await KnownClusters.change(in: control.registers) { $0.set(source.origin, isClosed: isClosed) }
         if order.entry != nil { try await settleMembers() }
     }
 

@@ -16,8 +16,8 @@ struct RegionDesk: AdminFeature, Service {
         let regions: RegionList
         /// The VAPID keys of all regions.
         let pushKeys: [[UInt8]]
-        /// The ``KnownClusters`` of all regions.
-        let clusters: [String]?
+        /// Those of all regions.
+        let known: KnownClusters?
     }
 
     struct Readiness: Codable, Sendable {
@@ -25,7 +25,7 @@ struct RegionDesk: AdminFeature, Service {
         let findsLostNames: Bool?
         /// The names that its open losses keep closed.
         let closed: LostNameSearch.Scope?
-        let clusters: [String]?
+        let known: KnownClusters?
     }
 
     struct Forgetting: Codable, Sendable {
@@ -68,7 +68,7 @@ struct RegionDesk: AdminFeature, Service {
             try await check()
             return Readiness(
                 findsLostNames: await restoration.loss.isAble, closed: try await restoration.loss.closedScope(),
-                clusters: try await KnownClusters.all(in: registers))
+                known: try await KnownClusters(in: registers))
         }
         calls.answer(Self.reach) { await failures(among: $0.entries) }
         calls.answer(Self.users) { try await restoration.accounts.page(at: $0) }
@@ -127,10 +127,14 @@ struct RegionDesk: AdminFeature, Service {
 
     private func adopt(_ adoption: Adoption) async throws {
         try await check()
+        // First, because the nodes read the closed regions when their ring changes.
+        try await KnownClusters.change(in: registers) { known in
+            known.add(KnownClusters(adoption.regions.entries.map(\.origin)))
+            known.add(adoption.known)
+        }
         try await change(to: adoption.regions.entries)
         let record: EpochRecord = try await restoration.adopted()
         try await control.pushKeys.accept(adoption.pushKeys)
-        try await KnownClusters.add(record.regions.map { "\($0.origin)" } + (adoption.clusters ?? []), to: registers)
         let note: RegionNote? = record.otherRegions.isEmpty ? nil : record.region.map { RegionNote(name: $0.name) }
         try await registers.update(RegionNote.self) { $0 = note }
         if record.restoration?.isUnderWay == true { _ = try await restoration.finish(alone: false) }

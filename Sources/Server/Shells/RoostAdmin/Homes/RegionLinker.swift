@@ -333,16 +333,16 @@ struct RegionLinker: Sendable {
             try await calls.ask(link.new, RegionDesk.drop, conflict)
         }
         try await holders?.settle(link.new, among: link.list.active)
-        var (keys, clusters): ([[UInt8]], [String]) = ([], [])
+        var (keys, known): ([[UInt8]], KnownClusters) = ([], KnownClusters())
         for region in link.list.active {
             keys += try await calls.ask(region, RegionDesk.pushKeys, ())
-            clusters += try await calls.ask(region, RegionDesk.check, ()).clusters ?? []
+            known.add(try await calls.ask(region, RegionDesk.check, ()).known)
         }
-        try await spread(link.list, pushKeys: keys, clusters: clusters)
+        try await spread(link.list, pushKeys: keys, known: known)
     }
 
-    private func spread(_ list: [Region], pushKeys: [[UInt8]], clusters: [String] = []) async throws {
-        let adoption = RegionDesk.Adoption(regions: RegionList(list), pushKeys: pushKeys, clusters: clusters)
+    private func spread(_ list: [Region], pushKeys: [[UInt8]], known: KnownClusters? = nil) async throws {
+        let adoption = RegionDesk.Adoption(regions: RegionList(list), pushKeys: pushKeys, known: known)
         do {
             for region in RegionPlan.order(of: list) { try await calls.ask(region, RegionDesk.adopt, adoption) }
         } catch let refusal as Denial where refusal.isTemporary {

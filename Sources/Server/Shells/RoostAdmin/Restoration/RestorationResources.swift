@@ -131,7 +131,7 @@ struct RestorationResources: AdminFeature {
                 return answer
             }
             // The saved changes can have a last unlink, but never the loss that it has opened.
-            if try await !KnownClusters.all(in: registers).isEmpty || note != nil { searches = true }
+            if try await !KnownClusters(in: registers).clusters.isEmpty || note != nil { searches = true }
         }
         if searches {
             try await search { if current.isUnderWay { try await openAlone(current) } }

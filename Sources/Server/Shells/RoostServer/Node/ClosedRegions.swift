@@ -1,8 +1,6 @@
 import RoostAPI
 import RoostAdmin
-import RoostCore
 import RoostRegisters
-import RoostRing
 import ServiceLifecycle
 
 /// Keeps the regions that were closed among the `regions` of `/readyz`. All their sessions still work, and a terminal
@@ -15,20 +13,16 @@ struct ClosedRegions: Service {
 
     func run() async throws {
         let reading: Task<Void, any Error> = Task.detached {
-            for await regions in health.regionsAfterChanges {
-                while await !read(among: regions) { try await Task.sleep(for: Self.pause) }
+            for await _ in health.regionChanges {
+                while await !read() { try await Task.sleep(for: Self.pause) }
             }
         }
         try await keep([reading])
     }
 
-    /// The ring of a restored cluster lacks them. The id then stands for the origin, which only a restore sets apart.
-    private func read(among regions: [Region]) async -> Bool {
+    private func read() async -> Bool {
         do {
-            let closed: [ClusterID] = try await Closings(in: registers).emptied.map { (id: ClusterID) -> ClusterID in
-                regions.first { $0.id == id }?.origin ?? id
-            }
-            health.set(closedRegions: closed)
+            health.set(closedRegions: try await KnownClusters(in: registers).closedClusters)
             return true
         } catch {
             // The record has no majority, which the cluster's status shows.

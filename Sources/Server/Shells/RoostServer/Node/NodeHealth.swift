@@ -36,13 +36,13 @@ final class NodeHealth: HealthService {
     }
 
     let gate = RestorationGate()
-    /// The regions of each ring that follows an unlink or a restore.
-    let regionsAfterChanges: AsyncStream<[Region]>
-    private let changes: AsyncStream<[Region]>.Continuation
+    /// Tells of each ring of a cluster that has or may have had regions.
+    let regionChanges: AsyncStream<Void>
+    private let changes: AsyncStream<Void>.Continuation
     private let state = Mutex(State())
     private let recordsReplayed = Atomic<Int>(0)
 
-    init() { (regionsAfterChanges, changes) = AsyncStream<[Region]>.makeStream(bufferingPolicy: .bufferingNewest(1)) }
+    init() { (regionChanges, changes) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1)) }
 
     /// Sets the reason why this part keeps the node from serving clients; `nil` if it does not.
     func set(_ part: Part, _ reason: String?) {
@@ -86,7 +86,7 @@ final class NodeHealth: HealthService {
         let regions: [ClusterID] = record.otherRegions.map(\.origin)
         let former: [ClusterID] = record.regions.map(\.origin).filter { $0 != record.origin && !regions.contains($0) }
         state.withLock { ($0.cluster, $0.regions, $0.formerRegions) = (record.origin, regions, former) }
-        if !isRestoring, record.restoration != nil || !former.isEmpty { changes.yield(record.regions) }
+        if !isRestoring, record.restoration != nil || !record.regions.isEmpty { changes.yield() }
         set(.restore, isRestoring ? "a restore is under way: if roost restore has stopped, run it again" : nil)
     }
 
@@ -104,8 +104,10 @@ final class NodeHealth: HealthService {
     var cluster: ClusterID? { state.withLock { $0.cluster } }
 
     var regions: [ClusterID] {
-        let now: State = state.withLock { $0 }
-        return now.regions + now.closedRegions.filter { $0 != now.cluster && !now.regions.contains($0) }
+        let (own, linked, closed): (ClusterID?, [ClusterID], [ClusterID]) = state.withLock {
+            ($0.cluster, $0.regions, $0.closedRegions)
+        }
+        return linked + closed.filter { $0 != own && !linked.contains($0) }
     }
 
     var formerRegions: [ClusterID] { state.withLock { $0.formerRegions } }

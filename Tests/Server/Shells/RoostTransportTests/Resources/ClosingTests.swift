@@ -2,6 +2,8 @@ import Foundation
 import RoostAPI
 import RoostCore
 import RoostRegisters
+import RoostServerCore
+import RoostTransport
 import Testing
 
 @Suite struct ClosingTests {
@@ -12,8 +14,9 @@ import Testing
         let storesGroupSignatures = true
 
         func perform(_ request: RegisterRequest) async -> RegisterAnswer {
-            guard case .inRegion(_, let address, nil) = request else { return await own.perform(request) }
-            return await other.perform(.read(address))
+            if case .locate = request { return .value([]) }
+            guard case .inRegion(_, let address, let change) = request else { return await own.perform(request) }
+            return await other.perform(change.map { .change(address, $0) } ?? .read(address))
         }
     }
 
@@ -35,9 +38,18 @@ import Testing
 
     @Test func `the first list of known clusters is read, and grows`() async throws {
         let registers = try await opened("known-clusters", at: KnownClusters.address(of: KnownClusters.key))
-        try await KnownClusters.add(["\(asia)"], to: registers)
-        let starts = try await KnownClusters.all(in: registers).map { String($0.prefix(4)) }
-        #expect(starts == ["000e", "c445", "c5c1"])
+        try await KnownClusters.change(in: registers) { $0.add(KnownClusters([asia])) }
+        let known = try await KnownClusters(in: registers)
+        #expect(known.clusters.map { $0.prefix(4) } == ["000e", "c445", "c5c1"] && known.closedClusters.isEmpty)
+    }
+
+    @Test func `a region stays closed in the list until it is opened again`() async throws {
+        let registers = try await opened("closed-clusters", at: KnownClusters.address(of: KnownClusters.key))
+        let closed = try #require(try await KnownClusters(in: registers).closedClusters.first)
+        try await KnownClusters.change(in: registers) { $0.add(KnownClusters([closed])) }
+        #expect(try await KnownClusters(in: registers).closedClusters == [closed])
+        try await KnownClusters.change(in: registers) { $0.set(closed, isClosed: false) }
+        #expect(try await KnownClusters(in: registers).closedClusters.isEmpty)
     }
 
     @Test func `the first format is read`() async throws {
@@ -56,6 +68,26 @@ import Testing
         let wanted = stage == .leaving || stage == .released ? 1 : 0
         #expect(found.accounts == wanted)
         #expect(elsewhere.isEmpty)
+    }
+
+    @Test(arguments: [false, true])
+    func `no account is created before its home has the time of the release`(isAbroad: Bool) async throws {
+        let (regions, bob) = (TwoRegions(otherRegions: [asia]), try #require(UserName("bob")))
+        let (home, former) = isAbroad ? (regions.other, regions.own) : (regions.own, regions.other)
+        let (mark, account) = (Address(bob).part(.released), Account(name: bob, password: .none))
+        let admission = Admission(
+            registers: regions, passwords: QuickPasswords(), limits: RequestLimits(RequestRates()))
+        try await former.raiseReleaseTime(at: mark, to: 5_000)
+        let claim = RegisterRequest.change(HomeChange.claim(of: Address(bob)), .home(.claim(for: asia, retired: [])))
+        if isAbroad { _ = await regions.own.perform(claim) }
+        // The sign-up reads the mark, and then writes it.
+        home.pause(at: mark) { home.pause(at: mark) { home.fail(with: .unavailable, at: mark) } }
+        await #expect(throws: Denial.self) { try await admission.create(bob) { account } }
+        home.fail(with: nil)
+        #expect(try await AccountAccess(registers: regions).account(named: bob) == nil)
+
+        try await admission.create(bob) { account }
+        #expect(try await home.releaseTime(at: mark) == 5_000)
     }
 
     @Test func `a record has not moved while the closing region has it`() async throws {
