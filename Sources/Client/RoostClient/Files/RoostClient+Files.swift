@@ -28,8 +28,9 @@ extension RoostClient {
 
     /// Whether a file can be sent with `removingMetadata`.
     ///
-    /// JPEG, PNG and WebP keep only their pixels, colours and orientation. Files that are no photos stay as they are.
-    /// The answer is false for a damaged picture, for HEIC, AVIF, JPEG XL, TIFF and raw pictures, and for MP4 and MOV.
+    /// JPEG, PNG, WebP, HEIC, AVIF, MP4 and MOV keep only their pictures, sound, colours and orientation. Other kinds
+    /// of files stay as they are. The answer is false for a damaged picture, for JPEG XL, TIFF and raw pictures, and
+    /// for a video with subtitles or fragments.
     public static func canRemoveMetadata(of url: URL) throws(Failure) -> Bool {
         do {
             return try FileCopy.canRemoveMetadata(of: url.absoluteURL.path)

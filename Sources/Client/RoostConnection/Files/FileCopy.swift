@@ -3,7 +3,10 @@ import RoostFiles
 
 /// Copies a file that was chosen for sending, so that its owner can change or delete it. All calls block.
 package enum FileCopy {
-    /// A photo is cleaned in memory.
+    /// For a person whose file cannot be cleaned.
+    package static let cleanableFormats: String =
+        "only undamaged JPEG, PNG and WebP files can be cleaned, and most HEIC, AVIF, MP4 and MOV files"
+    /// A photo or a video is cleaned in memory.
     private static let photoBytesMax = 256 << 20
 
     /// Writes a new file that only its owner can read, and syncs it. `source` is a path, which need not be UTF-8.
@@ -36,8 +39,7 @@ package enum FileCopy {
     static func cleanedPhoto(_ file: LocalFile) throws(TransferFailure) -> [UInt8]? {
         guard let format = PhotoFormat(head: try file.read(0..<PhotoFormat.headBytes)) else { return nil }
         guard let bytes = try cleaned(file, format) else {
-            throw .local(
-                path: file.path, reason: "metadata can be removed only from undamaged JPEG, PNG and WebP files")
+            throw .local(path: file.path, reason: "its metadata cannot be removed: \(cleanableFormats)")
         }
         return bytes
     }

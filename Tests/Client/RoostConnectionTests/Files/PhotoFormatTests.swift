@@ -99,10 +99,10 @@ import Testing
     }
 
     @Test func `other photos and videos are known, so that the sender can be warned`() {
-        for head in ["\0\0\0\u{18}ftypheic", "\0\0\0\u{14}ftypqt  ", "II*\0", "MM\0*"] {
+        for head in ["\0\0\0\u{18}ftypcrx ", "\0\0\0\u{8}wide", "II*\0", "MM\0*"] {
             #expect(PhotoFormat(head: Self.text(head)) == .other)
         }
-        for head in ["", "%PDF-1.7", "RIFF\0\0\0\0WAVE", "\0\0\0\u{18}ftypM4A "] {
+        for head in ["", "%PDF-1.7", "The wide sea", "RIFF\0\0\0\0WAVE", "\0\0\0\u{18}ftypM4A "] {
             #expect(PhotoFormat(head: Self.text(head)) == nil)
         }
     }

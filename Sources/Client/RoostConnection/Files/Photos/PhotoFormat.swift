@@ -3,7 +3,9 @@
 /// Pure. Cleaning keeps only the parts that are known to be needed for showing the picture, and changes no pixel.
 package enum PhotoFormat: Sendable {
     case jpeg, png, webP
-    /// HEIC, AVIF, JPEG XL, TIFF, raw pictures and videos. Their parts point at each other, so none can be left out.
+    /// HEIC, AVIF, MP4 and MOV.
+    case boxes
+    /// JPEG XL, TIFF, raw pictures, and videos of an unknown brand or of none.
     case other
 
     /// How many bytes tell the format.
@@ -17,8 +19,11 @@ package enum PhotoFormat: Sendable {
             self = .png
         } else if head.has("RIFF", at: 0), head.has("WEBP", at: 8) {
             self = .webP
+        } else if BoxFile.hasKnownBrand(head) {
+            self = .boxes
         } else if head.has("ftyp", at: 4) && !head.has("M4A ", at: 8) || head.has("JXL ", at: 4)
             || ["II*\0", "MM\0*", "IIRO", "IIU\0", "FUJIFILMCCD-RAW"].contains(where: { head.has($0, at: 0) })
+            || ["moov", "mdat", "pnot"].contains(where: { head.has($0, at: 4) }) || head.has("\0\0\0\u{8}wide", at: 0)
         {
             self = .other
         } else {
@@ -32,6 +37,7 @@ package enum PhotoFormat: Sendable {
         case .jpeg: JPEGFile.cleaned(bytes)
         case .png: PNGFile.cleaned(bytes)
         case .webP: WebPFile.cleaned(bytes)
+        case .boxes: BoxFile.cleaned(bytes)
         case .other: nil
         }
     }
@@ -40,7 +46,7 @@ package enum PhotoFormat: Sendable {
 extension [UInt8] {
     func has(_ text: String, at offset: Int) -> Bool { dropFirst(offset).starts(with: text.utf8) }
 
-    /// An unsigned number of up to four bytes; `nil` beyond the end.
+    /// An unsigned number; `nil` beyond the end. One of eight bytes can be negative.
     func number(at offset: Int, bytes length: Int, isBigEndian: Bool = true) -> Int? {
         guard offset + length <= count else { return nil }
         let digits = self[offset..<offset + length]

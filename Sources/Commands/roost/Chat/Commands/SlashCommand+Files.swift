@@ -1,5 +1,6 @@
 import Foundation
 import RoostClient
+import RoostConnection
 
 extension SlashCommand {
     static var files: [SlashCommand] {
@@ -50,8 +51,8 @@ extension ChatSession {
     func withoutMetadata(_ file: URL, _ send: @escaping @MainActor (Bool) async throws -> Void) async throws {
         if try RoostClient.canRemoveMetadata(of: file) { return try await send(true) }
         try await confirm(
-            "\(file.lastPathComponent) goes with its metadata, which may tell the place, the time and the camera. "
-                + "That can be removed only from undamaged JPEG, PNG and WebP files."
+            "\(file.lastPathComponent) goes with its metadata, which may tell the place, the time and the camera: "
+                + "\(FileCopy.cleanableFormats)."
         ) { try await send(false) }
     }
 }

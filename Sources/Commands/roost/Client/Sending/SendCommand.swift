@@ -39,7 +39,7 @@ struct SendCommand: AsyncParsableCommand {
     @Option(help: "A file to send. Repeat the option for more.", completion: .file())
     var file: [String] = []
 
-    @Flag(help: "Remove the place, the time and the camera from photos: JPEG, PNG and WebP. Refuse other photos.")
+    @Flag(help: "Remove the place, the time and the camera from photos and videos. Refuse those that would keep them.")
     var stripMetadata = false
 
     @Option(help: "Seconds to wait until everything is sent.")
