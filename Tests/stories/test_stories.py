@@ -40,7 +40,7 @@ def test_fresh_stories_keep_the_promises_and_all_pairs_meet(roost):
     search, reports = Search(roost), []
 
     def is_needed(seed):
-        return seed < first + FRESH or (search.pairs.unmet() and not any(reports))
+        return seed < first + FRESH or search.pairs.unmet()
 
     for _, _, failure in search.play_fresh(filter(is_needed, range(first, first + 2 * FRESH))):
         reports.append(failure)

@@ -46,6 +46,10 @@ def require_take_back(world):
         raise Declined
 
 
+def reset_link(site, name, command=("reset-password",)):
+    return json.loads(site.attempt("user", *command, name, "--json", code=0).stdout)["code"]
+
+
 def has_code(model, name):
     return model.is_active(name) and model.holder(name).open("code")
 
@@ -207,7 +211,7 @@ class ResetPassword(ChangePassword):
 
     def perform(self, world):
         site = world.home(self.name)
-        code = json.loads(site.attempt("user", *self.command, self.name, "--json", code=0).stdout)["code"]
+        code = reset_link(site, self.name, self.command)
         world.route(site, "POST /v1/password-reset", {"code": code, "password": password(world.model.now)}).ok()
         world.keep(code)
 

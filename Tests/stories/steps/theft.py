@@ -4,6 +4,7 @@ from ..access_checks import succeeds
 from ..device import Device
 from ..model import password
 from .devices import (
+    ChangePassword,
     MakeCode,
     ResetPassword,
     TakeBack,
@@ -12,6 +13,7 @@ from .devices import (
     has_code,
     lose_all,
     require_take_back,
+    reset_link,
     use_code,
 )
 
@@ -37,11 +39,13 @@ class StealPassword(UseCode):
         login = {"name": self.name, "password": STOLEN}
         token = world.route(home, "POST /v1/sessions", login).ok().json()["token"]
 
+        spare = {"code": reset_link(home, self.name)}
         ResetPassword.perform(TakeBack(self.name), world)
         late, code = Device(world, self.name, f"late{world.model.now}"), world.result(account, "code")
         for region, site in world.sites.items():
             if world.model.serves(region):
                 answers = world.route(site, "POST /v1/sessions", login), world.route(site, "GET /v1/me", token=token)
+                world.expect(world.route(site, "POST /v1/password-reset", spare).status == 403, RULE, "a reset link")
                 said = late.run(region, "recovery", "use", "--password", STOLEN, input=code, code=None).stderr
                 is_out = all(answer.status == 401 for answer in answers) and "taken the account back" in said
                 world.expect(is_out, RULE, f"that of {self.name}, in {region}: {said}")
@@ -68,6 +72,33 @@ class StealCode(StealPassword):
         thief = Device(world, self.name, f"thief{world.model.now}")
         use_code(world, account, thief, "--password", STOLEN, "--remove-others")
         return thief
+
+
+class StealResetLink(StealPassword):
+    weight = 1
+
+    def set_password(self, world, account):
+        home = world.home(self.name)
+        world.route(home, "POST /v1/password-reset", {"code": reset_link(home, self.name), "password": STOLEN}).ok()
+
+
+class StealLogin(ChangePassword):
+    """A bare token takes nothing from the owner, who ends it without an operator."""
+
+    def perform(self, world):
+        home, token = world.home(self.name), world.log_in(self.name)
+        listed = world.route(home, "GET /v1/devices", token=token).ok().json()
+        removals = [f"DELETE /v1/devices/{device}" for device in listed.get("linked", [])[:1]]
+        for line in "PUT /v1/me/password", "DELETE /v1/me", *removals:
+            answer = world.route(home, line, {"password": STOLEN, "newPassword": STOLEN}, token)
+            world.expect(answer.status in (401, 403), RULE, f"{line} answers {answer.status} {answer.text}")
+        [stolen] = [each["device"] for each in listed["devices"] if each.get("current")]
+        with world.session(self.name) as own:
+            world.route(home, f"DELETE /v1/devices/{stolen}", token=own).ok()
+        world.keep(token)
+
+    def note(self, model):
+        model.holder(self.name).grants["token", model.now] = False
 
 
 class WreckByPassword(StealPassword):
