@@ -1,12 +1,20 @@
 import { noteOf } from "../encryption/body.js";
 import { write } from "./drafts.js";
 import { fetchKeys } from "./fetching.js";
+import { linkedAtMs } from "./repair.js";
 import { minute } from "./state.js";
 
 // When the account has blocked whom. Senders do not know that, so after a restore they repeat what the nodes dropped.
 // For each time, the latest entry up to then decides. So devices can join their lists in any order.
 
+/** @typedef {import("./state.js").Block} Block */
 /** @typedef {import("./state.js").State} State */
+
+/** @param {Block} a @param {Block} b */
+const byStart = (a, b) => Number(a.startMs) - Number(b.startMs);
+
+/** @param {Block | undefined} last @param {number} atMs The clock of the device that made `last` may be ahead. */
+const after = (last, atMs) => Math.max(Math.floor(atMs), Number(last?.startMs ?? 0) + 1);
 
 /** @param {State} state @param {string} user */
 const lastBlock = (state, user, atMs = Infinity) =>
@@ -32,17 +40,35 @@ export function noteLostDevices(state, chat) {
     if (blocksAt(state, chat)) state.updates.push({ type: "beyondRepair", chat });
 }
 
-/** @param {State} state @param {import("./state.js").Block[]} more It keeps as many as fit into one message. */
-export function addBlocks(state, more) {
+/** @param {State} state @param {Block[]} more It keeps as many as fit into one message. */
+function addBlocks(state, more) {
     const all = new Map([...state.self.blocks ?? [], ...more].map((one) => [`${one.user} ${one.startMs}`, one]));
-    state.changeSelf({ blocks: [...all.values()].sort((a, b) => Number(a.startMs) - Number(b.startMs)).slice(-200) });
+    state.changeSelf({ blocks: [...all.values()].sort(byStart).slice(-200) });
+}
+
+/**
+ * Takes the blocks of other devices and programs. A new one has dropped what waited for this device.
+ *
+ * @param {State} state
+ * @param {Block[]} more
+ */
+export function learnBlocks(state, more) {
+    for (const { user, startMs, endMs } of more) {
+        // Devices may date the same block differently.
+        const isKnown = [{ startMs }, ...state.self.blocks ?? []]
+            .some((other) => other.startMs >= startMs && blocksAt(state, user, Number(other.startMs)));
+        if (endMs !== startMs && startMs > linkedAtMs(state) && !isKnown) {
+            state.updates.push({ type: "blocked", chat: user });
+        }
+    }
+    addBlocks(state, more);
 }
 
 /** @param {State} state */
 export function listBlocks(state) {
     const blocks = state.self.blocks?.map(({ user, startMs, endMs }) =>
         ({ user, startMs: BigInt(startMs), endMs: endMs && BigInt(endMs) }));
-    return blocks ? [{ type: "blocks", blocks }] : [];
+    return blocks?.length ? [{ type: "blocks", blocks }] : [];
 }
 
 /** @param {State} state Its other devices get the list. */
@@ -52,8 +78,7 @@ export function tellBlocks(state) {
 
 /** @param {State} state @param {string} user @param {boolean} isBlocked @param {number} atMs */
 export function noteBlock(state, user, isBlocked, atMs) {
-    // Another device's clock may be ahead.
-    const startMs = Math.max(Math.floor(atMs), Number(lastBlock(state, user)?.startMs ?? 0) + 1);
+    const startMs = after(lastBlock(state, user), atMs);
     addBlocks(state, [{ user, startMs, endMs: isBlocked ? undefined : startMs }]);
 }
 
@@ -70,7 +95,28 @@ export function followBlocks(state, blocked, startMs) {
         .filter((user) => (lastBlock(state, user)?.startMs ?? 0) < startMs)
         .filter((user) => blocked.includes(user) !== blocksAt(state, user, startMs)).slice(0, 200 - blocks.length)
         .map((user) => ({ user, startMs, endMs: blocked.includes(user) ? undefined : startMs }));
-    if (news.length > 0) addBlocks(state, news);
+    // The first list shows no line: its blocks may be years old.
+    if (!state.self.blocks) addBlocks(state, news);
+    else if (news.length > 0) learnBlocks(state, news);
+}
+
+/**
+ * A block that the backups lack may have begun as soon as the last one was saved.
+ *
+ * @param {State} state
+ * @param {import("../encryption/content.js").Content[]} contents
+ * @param {string[]} blocked
+ * @param {number} savedAtMs
+ */
+export function recoverBlocks(state, contents, blocked, savedAtMs) {
+    /** @type {Block[]} */
+    const saved = contents.flatMap((content) => (content.type === "blocks" ? content.blocks : [])).sort(byStart);
+    // The device's own list must not decide: it dates the nodes' blocks to its first connection.
+    const later = blocked.flatMap((user) => {
+        const last = saved.filter((block) => block.user === user).at(-1);
+        return last && !last.endMs ? [] : { user, startMs: after(last, savedAtMs) };
+    });
+    if (saved.length + later.length > 0) addBlocks(state, [...saved, ...later]);
 }
 
 /**

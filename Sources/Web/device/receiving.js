@@ -3,7 +3,7 @@ import { toBase64 } from "../encryption/bytes.js";
 import { openMessage } from "../encryption/message.js";
 import { states } from "../encryption/report.js";
 import { placeOf } from "../history/entry.js";
-import { addBlocks, noteArrival, wasBlocked } from "./blocks.js";
+import { learnBlocks, noteArrival, wasBlocked } from "./blocks.js";
 import { write } from "./drafts.js";
 import { fetchGroup, fetchKeys, outdate } from "./fetching.js";
 import { meet, takeLostIdentities } from "./going-back.js";
@@ -210,7 +210,7 @@ export async function apply(state, { place, device, kind, to }, content, message
     }
     if (content.type === "verified" && isOwn) takeVerified(state, content.people);
     if (content.type === "lost identities" && isOwn) takeLostIdentities(state, content.people);
-    if (content.type === "blocks" && isOwn) addBlocks(state, content.blocks);
+    if (content.type === "blocks" && isOwn) learnBlocks(state, content.blocks);
     if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);
     const repaired = content.type === "resent" && (isOwn || writer.user !== state.user)
         && takeResent(state, writer.user, content);

@@ -1,5 +1,5 @@
 import { toBase64 } from "../encryption/bytes.js";
-import { addBlocks, followBlocks, listBlocks } from "./blocks.js";
+import { followBlocks, listBlocks, recoverBlocks } from "./blocks.js";
 import { write } from "./drafts.js";
 import { lostIdentities, meet, takeLostIdentities } from "./going-back.js";
 import { takeVerified, tellOfIdentity, verifiedMarks } from "./keys.js";
@@ -50,23 +50,4 @@ export async function takeRecovery(state, recovery) {
     for (const name of witnesses) write(state, name, { type: "latest request", beforeMs });
     recoverBlocks(state, contents, blocked, savedAtMs);
     followBlocks(state, blocked, Number(beforeMs));
-}
-
-/**
- * A block that the backups lack may have begun as soon as the last one was saved.
- *
- * @param {State} state
- * @param {Content[]} contents
- * @param {string[]} blocked
- * @param {number} savedAtMs
- */
-function recoverBlocks(state, contents, blocked, savedAtMs) {
-    /** @type {import("./state.js").Block[]} */
-    const saved = contents.flatMap((content) => (content.type === "blocks" ? content.blocks : []))
-        .sort((a, b) => Number(a.startMs) - Number(b.startMs));
-    const later = blocked.flatMap((user) => {
-        const last = saved.filter((block) => block.user === user).at(-1);
-        return last && !last.endMs ? [] : { user, startMs: Math.max(savedAtMs, Number(last?.startMs ?? 0) + 1) };
-    });
-    if (saved.length + later.length > 0) addBlocks(state, [...saved, ...later]);
 }

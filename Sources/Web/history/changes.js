@@ -22,7 +22,7 @@ import { isBarred } from "./writers.js";
  *     { type: "sent", id: number, sentAtMs?: number } | { type: "refused", id: number, code: string } |
  *     { type: "receipt" | "groupReceipt", receipt: any } | { type: "newcomer", chat: string, tells: boolean } |
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
- *     { type: "doubt", chat: string, atMs: number } | { type: "beyondRepair", chat: string } |
+ *     { type: "doubt", chat: string, atMs: number } | { type: "beyondRepair" | "blocked", chat: string } |
  *     { type: "restored", chat: string, lostMs: number[] } | import("../session/readers.js").Answer |
  *     { type: "identityAccepted", chat: string, reader: string } | { type: "notSentAgain", id: number, chat: string } |
  *     { type: "started" } | { type: "keepPlace", place: Place, about?: string } |
@@ -65,6 +65,7 @@ export class Changes {
             case "progress": return this.own.progress(update.id, update.fields);
             case "sent": return this.own.sent(update.id, update.sentAtMs);
             case "refused": return this.own.refuse(update.id, update.code);
+            case "blocked":
             case "notSentAgain": return this.own.warn(update);
             case "withdrawn": return this.own.withdraw(update.id);
             case "receipt":

@@ -129,11 +129,12 @@ export class OwnMessages {
         await this.#note(before.chat, { event: "unchanged", code });
     }
 
-    /** @param {{ id: number, chat: string }} copy It stays back. If no mark shows that, a line does. */
-    async warn({ id, chat }) {
+    /** @param {{ type: string, chat: string, id?: number }} loss It gets a line, unless its message has a mark. */
+    async warn({ type: event, chat, id }) {
         const { last } = await this.#store.chat(chat);
-        const event = "notSentAgain";
-        if (last && last.event?.event !== event && !(await this.#byId(id))?.loss) await this.#note(chat, { event });
+        const isMarked = id !== undefined && (await this.#byId(id))?.loss;
+        if (!last || last.event?.event === event || isMarked) return;
+        await this.#note(chat, { event }, event === "blocked" ? chat : this.#user);
     }
 
     /** @param {import("./entry.js").Message} message */
@@ -189,8 +190,8 @@ export class OwnMessages {
     }
 
     /** @param {string} chat @param {any} event */
-    #note(chat, event) {
-        return this.#store.append({ chat, author: this.#user, atMs: Date.now(), type: "event", text: "", event });
+    #note(chat, event, author = this.#user) {
+        return this.#store.append({ chat, author, atMs: Date.now(), type: "event", text: "", event });
     }
 
     /**

@@ -187,3 +187,18 @@ def test_the_lists_of_copies_and_of_blocks_get_no_line(service):
         write(ada, chat, f"Afterwards in {chat}", laptop)
         assert str(laptop.history(seen_as)).count("Once") == 1
     assert not re.search("newer app|not be read|failed decryptions", laptop.enter("/status") + laptop.printed())
+
+
+def test_a_device_that_was_away_hears_that_a_block_has_dropped_what_waited(service):
+    ada, bob, laptop = meet(service)
+    write(ada, "bob", "Before", bob, laptop)
+    laptop.leave()
+    save(service)
+    write(ada, "bob", "Missed", bob)
+    bob.enter("/block ada")
+    restore(service)
+    laptop = Terminal(service, "bob-laptop")
+    laptop.see("your block of ada has dropped any messages")
+    write(bob, "bob", "All told", laptop)
+    assert ["your block" in line for line in laptop.history("ada")].count(True) == 1
+    assert "your block" not in str(bob.history("ada"))

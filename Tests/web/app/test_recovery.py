@@ -446,3 +446,18 @@ def test_a_backup_is_bounded_and_survives_a_restore_of_the_server(world):
         new = recover(world, mira.name, code, url=mira.url)
         new.open_chat(mira.name)
         new.until("document.querySelector('.msg img')?.naturalWidth === 800")
+
+
+def test_a_block_reaches_a_second_device_and_the_backup(world):
+    mira, jonas = world.pair()
+    code, laptop = make_code(mira), link(world, mira)
+    laptop.open_chat(jonas.name)
+    jonas.tell(laptop, "Before")
+    act(mira, "await home.setBlocked(value, true)", jonas.name)
+    laptop.see(".event", f"Your block of {jonas.name} has dropped")
+    save(mira)
+
+    blocks = """const { contents } = await home.client.forBackup();
+    return contents.flatMap(({ blocks }) => blocks ?? []).map(({ startMs }) => Number(startMs))"""
+    [start] = act(mira, blocks)
+    same(act(recover(world, mira.name, code), blocks)[0], start)

@@ -1,6 +1,6 @@
 // How a device takes identities from backups and from answers. These tests need no node.
 
-import { noteBlock } from "../../../Sources/Web/device/blocks.js";
+import { followBlocks, learnBlocks, noteBlock } from "../../../Sources/Web/device/blocks.js";
 import { takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
 import { agreeToPerson, takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
 import { forBackup, takeRecovery } from "../../../Sources/Web/device/recovery.js";
@@ -66,6 +66,17 @@ test("identities: a recovery keeps the times of blocks, and dates a later one to
     await takeRecovery(state, { identity, contents, accepted: [], witnesses: [], blocked: ["erin"], savedAtMs: 40 });
     const blocks = state.self.blocks?.map(({ user, startMs, endMs }) => `${user} ${endMs ? "ends" : startMs}`);
     same(blocks, ["erin 10", "erin ends", "finn 30", "erin 40", "finn ends"]);
+});
+
+test("identities: a block from elsewhere causes one line, unless the first list or the linking is later", async () => {
+    const state = await newState();
+    state.changeSelf({ unlistedAtMs: 10 });
+    followBlocks(state, ["erin"], 20);
+    followBlocks(state, ["erin", "finn"], 40);
+    const told = { erin: 15, finn: 30, gus: 5, hal: 50 };
+    learnBlocks(state, Object.entries(told).map(([user, startMs]) => ({ user, startMs })));
+    learnBlocks(state, [{ user: "hal", startMs: 55 }, { user: "ida", startMs: 60, endMs: 60 }]);
+    same(state.updates, [{ type: "blocked", chat: "finn" }, { type: "blocked", chat: "hal" }]);
 });
 
 /** @type {Record<string, (state: State) => unknown>} */

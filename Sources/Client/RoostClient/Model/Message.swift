@@ -66,6 +66,8 @@ extension RoostClient {
             public static let readerLeft: Note = Note(rawValue: "readerLeft")
             /// After a restore, devices that were away may lack own messages or changes. The body is `unknown`.
             public static let notSentAgain: Note = Note(rawValue: "notSentAgain")
+            /// A block from elsewhere has dropped the author's messages that waited, if any. The body is `unknown`.
+            public static let blocked: Note = Note(rawValue: "blocked")
             /// The author has a message of this account that the recovered backup lacked. The body is `unknown`.
             public static let backupOlder = Note(rawValue: "backupOlder")
             /// An own edit, deletion, reaction or vote has not reached all readers. The body is `unknown`.
@@ -160,6 +162,7 @@ private func sentence(of note: RoostClient.Message.Note?, about author: String) 
     case .notSentAgain:
         "after a restore of the server, some of your messages or changes could not be sent again. "
             + "Devices that were away may lack them"
+    case .blocked: "your block of \(author) has dropped any messages that were waiting for this device"
     case .backupOlder:
         "the backup is older than your last message to \(author): the server has given you an older one, "
             + "or the lost device had not saved yet"

@@ -31,10 +31,7 @@ enum CatchUp {
         // A change that crosses the request is later, and so wins.
         let time: UInt64 = UInt64(clamping: try client.read { try $0.nodeTime })
         let blocked: Set<String> = Set(try await client.blockedUsers())
-        let known: BlockTimes = try client.read { try PastBlocks($0).times() }
-        let times: BlockTimes = known.following(blocked, at: time)
-        guard times != known else { return }
-        try client.step { try PastBlocks($0.history).add(times) }
+        let times: BlockTimes = try client.step { try PastBlocks($0.history).follow(blocked, at: time) }
         client.machine?.blockedTimes = times
     }
 

@@ -14,7 +14,7 @@ struct BackupLine: Codable {
         "newIdentity": .newIdentity, "devicesReplaced": .devicesReplaced, "restored": .groupRestored,
         "readerLeft": .readerLeft, "backupOlder": .backupOlder, "changeLost": .changeLost,
         "devicesOffered": .devicesOffered, "chainsDiffer": .chainsDiffer, "membersDiffer": .membersDiffer,
-        "eraseAsked": .eraseAsked, "unchanged": .changeRefused, "notSentAgain": .notSentAgain,
+        "eraseAsked": .eraseAsked, "unchanged": .changeRefused, "notSentAgain": .notSentAgain, "blocked": .blocked,
     ]
     /// The history has a line for each of the `members`, with that member as its author.
     private static let notesOfMembers: [String: Message.Note] = [

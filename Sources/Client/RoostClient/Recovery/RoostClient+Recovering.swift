@@ -53,9 +53,7 @@ extension RoostClient {
         try confirmRecoveryCode(keys.own.device.rawValue)
         try step { step in
             try opened.absorb(into: step.history, contacts)
-            let blocks: BlockTimes = try PastBlocks(step.history).recover(from: heads, blocked: contacts.blocked)
-            machine?.recover(blocks: blocks)
-            try restore(heads, with: keys, in: step.history)
+            try restore(heads, with: keys, blocked: contacts.blocked, in: step.history)
             try contacts.warn(in: step.history, machine?.encryption)
         }
         try await wait(to: "publish this device's keys") { state == .ready }
@@ -89,8 +87,13 @@ extension RoostClient {
         try history.write(.latestAnswer(id), to: user.text)
     }
 
-    private func restore(_ heads: [BackupFormat.Head], with keys: RecoveryKeys, in history: History) throws {
+    private func restore(
+        _ heads: [BackupFormat.Head], with keys: RecoveryKeys, blocked: Set<String>, in history: History
+    ) throws {
         let contents: [Content] = heads.flatMap(\.contents).map { Content(Array($0)) }
+        let savedAt: UInt64 = UInt64(clamping: heads.map(\.savedAtMs).max() ?? 0)
+        let blocks: BlockTimes = try PastBlocks(history).recover(from: contents, savedAt: savedAt, blocked: blocked)
+        machine?.recover(blocks: blocks)
         for case .lifetimes(let lifetimes) in contents.reversed() {
             for one in lifetimes {
                 try history.setLifetime(one.seconds, in: one.chat.text, changedAt: Int64(remote: one.changedAt))

@@ -33,17 +33,38 @@ struct PastBlocks {
         try tellOwnDevices()
     }
 
-    func add(_ more: BlockTimes) throws {
+    /// Takes the blocks of other devices and programs. A new one has dropped what waited for this device.
+    func learn(_ more: BlockTimes) throws {
+        let (known, linkedAt): (BlockTimes, Int64) = (try times(), try EarlierMessages(history).start() ?? 0)
+        for block in more.entries where block.end != block.start && block.start > linkedAt {
+            // Devices may date the same block differently.
+            let starts: [UInt64] = known.entries.map(\.start).filter { $0 > block.start } + [block.start]
+            if starts.contains(where: { known.contains(block.user, at: $0) }) { continue }
+            try history.warn(.blocked, in: block.user)
+        }
+        try add(more)
+    }
+
+    /// Takes the nodes' list of a time. The first one shows no line: its blocks may be years old.
+    func follow(_ blocked: Set<String>, at time: UInt64) throws -> BlockTimes {
+        let known: BlockTimes = try times()
+        let next: BlockTimes = known.following(blocked, at: time)
+        if try history.value([BlockTimes.Entry].self, named: PastBlocks.name) == nil {
+            try add(next)
+        } else if next != known {
+            try learn(next)
+        }
+        return next
+    }
+
+    private func add(_ more: BlockTimes) throws {
         try history.setValue(BlockTimes(times().entries + more.entries).entries, named: PastBlocks.name)
     }
 
     /// A block that the backups lack may have begun as soon as the last one was saved.
-    func recover(from heads: [BackupFormat.Head], blocked: Set<String>) throws -> BlockTimes {
+    func recover(from contents: [Content], savedAt: UInt64, blocked: Set<String>) throws -> BlockTimes {
         var saved: BlockTimes = BlockTimes()
-        for case .blocks(let more) in heads.flatMap(\.contents).map({ Content(Array($0)) }) {
-            saved = BlockTimes(saved.entries + more.entries)
-        }
-        let savedAt: UInt64 = UInt64(clamping: heads.map(\.savedAtMs).max() ?? 0)
+        for case .blocks(let more) in contents { saved = BlockTimes(saved.entries + more.entries) }
         for user in blocked.sorted() where !saved.contains(user, at: UInt64.max) {
             saved = saved.noting(user, isBlocked: true, at: savedAt)
         }

@@ -31,6 +31,8 @@ struct ListenCommand: AsyncParsableCommand {
                             lack own messages;
                             notSentAgain, when devices that were away may
                             lack own messages after a restore;
+                            blocked, when a block on another device has
+                            dropped what may have waited for this one;
                             changeLost, beside notDelivered, for an own edit,
                             deletion, reaction or vote
               id            the number of the message on this device

@@ -116,6 +116,8 @@ function eventSentence(home, { chat, author, note, event = { event: note }, atMs
         case "notSentAgain":
             return t("After a restore of the server, some of your messages or changes could not be sent again. "
                 + "Devices that were away may lack them");
+        case "blocked":
+            return t("Your block of {name} has dropped any messages that were waiting for this device", { name });
         case "changeLost": return t("Your edit, deletion, reaction or vote did not reach everybody");
         case "unchanged": return t("Your change was not accepted. {reason}", { reason: reasonOf(event.code) });
         default: return t("Something happened that this version of Roost does not know");
