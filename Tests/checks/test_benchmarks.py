@@ -68,6 +68,15 @@ def test_a_trial_that_the_generator_may_have_decided_is_void(latency, lateness, 
     assert runpy.run_path(str(build.ROOT / "bench/capacity"))["is_void"](latency, lateness) == void
 
 
+def test_a_crash_of_the_generator_does_not_count_against_the_server(roost, tmp_path):
+    (crash := tmp_path / "crash").write_text("#!/bin/sh\nkill -KILL $$\n")
+    crash.chmod(0o755)
+    with network.free_ports() as port:
+        check(build.ROOT / "bench/capacity", roost, "--bench", crash, "--only", "roost-1", "--people", 100,
+              "--rounds", 1, "--port", port, "--json", tmp_path / "figures")
+    assert [trial["void"] for trial in json.loads((tmp_path / "figures").read_text())["trials"]] == [True, True]
+
+
 @pytest.mark.needs("iproute2")
 def test_idle_accounts_are_whole_after_restarts_a_join_a_leave_and_the_cleaner(roost, tmp_path):
     with network.free_ports() as port:
