@@ -83,6 +83,21 @@ class Linking(Globe):
         self.operate(asia, "user", "release", "priya", "--yes")
         self.assertIn("releasedAtMs", person(self.europe, "priya").request("GET", "/v1/users/priya"))
 
+    def test_messages_outlast_a_move_to_where_a_namesake_was_released(self) -> None:
+        asia = self.start(1)
+        ada, bob = person(self.europe, "ada"), person(self.europe, "bob")
+        ada.send("bob")
+        nodes.register(asia, "bob")
+        self.operate(asia, "user", "delete", "bob", "--yes")
+        self.operate(asia, "user", "release", "bob", "--yes")
+        self.link(self.europe, asia, "asia", *FIRST)
+        wait_until_linked([self.europe, asia])
+        self.operate(self.europe, "user", "move", "bob", "--region", "asia")
+        # A replay that meets the mark last drops what is dated before it.
+        released = ada.request("GET", "/v1/users/bob")["releasedAtMs"]
+        with bob.session() as socket:
+            self.assertGreater(int(frame(socket, "message")["sentAtMs"]), int(released))
+
     def test_a_half_made_link_without_keys_is_completed_by_the_same_command(self) -> None:
         asia, self.europe = self.start(1, key=None), self.start(2, key=None)
         ring = asia.folder / "data/ring"

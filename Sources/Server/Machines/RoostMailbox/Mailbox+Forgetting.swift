@@ -99,17 +99,23 @@ extension Mailbox {
         forget(surplus(limits: limits), freed: &freed)
     }
 
-    /// Forgets the messages, streams and receipts from before a time, whether or not they are finished.
+    /// Forgets a message as if it had never come, so that it can be copied again.
+    public mutating func forget(_ key: StreamKey, number: StreamNumber, freed: inout FreedSpace) {
+        guard let place = streams.index(forKey: key) else { return }
+        dropPending(at: place, from: number, upTo: number, freed: &freed)
+        streams.values[place].lowerTop()
+    }
+
+    /// Forgets the messages, streams and receipts from before a time, whether or not they are finished. It leaves no
+    /// mark that other replicas would copy: they may have the same message with a later time.
     public mutating func forgetAll(before time: WallTime, freed: inout FreedSpace) {
         var ended: [Int] = []
         for place in streams.values.indices {
-            let stream: InboundStream = streams.values[place]
-            let old = stream.pending.prefix { $0.sentAt < time }
-            let lastSent = UInt64(stream.lastSentAtSeconds)
-            let hasEnded = old.count == stream.pending.count && lastSent > 0 && lastSent <= time.seconds
-            guard let upTo: StreamNumber = hasEnded ? stream.top : old.last?.number else { continue }
-            _ = acknowledge(streams.keys[place], from: stream.sender, by: .skipped, upTo: upTo, freed: &freed)
-            if hasEnded { ended.append(place) }
+            for message in streams.values[place].pending.filter({ $0.sentAt < time }).reversed() {
+                forget(streams.keys[place], number: message.number, freed: &freed)
+            }
+            let lastSent = UInt64(streams.values[place].lastSentAtSeconds)
+            if streams.values[place].pending.isEmpty, lastSent > 0, lastSent <= time.seconds { ended.append(place) }
         }
         forget(ended, freed: &freed)
         receipts.forgetAll(before: time, freed: &freed)

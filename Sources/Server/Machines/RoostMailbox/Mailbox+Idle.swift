@@ -51,11 +51,4 @@ extension Mailbox {
     public mutating func setUncounted(_ numbers: NumberRuns, of key: StreamKey) {
         modifyStream(key) { $0.uncounted = numbers }
     }
-
-    /// Forgets a message whose body is unreadable, so that it is copied again.
-    public mutating func forgetUnreadable(_ key: StreamKey, number: StreamNumber, freed: inout FreedSpace) {
-        guard let place = streams.index(forKey: key) else { return }
-        dropPending(at: place, from: number, upTo: number, freed: &freed)
-        streams.values[place].lowerTop()
-    }
 }

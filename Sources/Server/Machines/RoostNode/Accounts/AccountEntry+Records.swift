@@ -118,7 +118,7 @@ extension AccountEntry {
     ) -> [MissingData.Message] {
         mailbox.held.filter { $0.message.location.map(isUnreadable) == true }.map { held in
             let number: StreamNumber = held.message.number
-            mailbox.forgetUnreadable(held.key, number: number, freed: &freed)
+            mailbox.forget(held.key, number: number, freed: &freed)
             return .init(user: address, key: held.key, sender: held.sender, author: held.author, number: number)
         }
     }

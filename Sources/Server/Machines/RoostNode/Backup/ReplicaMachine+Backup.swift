@@ -49,7 +49,10 @@ extension ReplicaMachine {
             let missing = MissingRun(
                 user: run.user, sender: sender, key: run.stream.key, from: 1, upTo: .highest,
                 count: run.stream.messages.count)
-            if !merge(run.stream.messages, of: missing, slot: slot, into: &actions) { isComplete = false }
+            // Somebody who moves in may have messages from before the release of a namesake here.
+            var messages: [GatewayReply.Fetched.Message] = run.stream.messages
+            for place in messages.indices { messages[place].sentAt = accounts[index].date(messages[place].sentAt) }
+            if !merge(messages, of: missing, slot: slot, into: &actions) { isComplete = false }
             deletions.noteFullyAcked(&accounts[index])
         }
         return isComplete

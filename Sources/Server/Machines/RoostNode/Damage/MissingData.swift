@@ -77,7 +77,7 @@ package struct MissingData: Sendable {
 
     private var slots: [Slot: OfSlot] = [:]
     private var nextRewind: Instant = .zero
-    private var doubtedUntil: Instant = .zero
+    private var doubtedUntil: [Slot: Instant] = [:]
     /// Appends of state that only memory has whole, until the log confirms them.
     private var rewrites: [Slot: Int] = [:]
 
@@ -148,12 +148,16 @@ package struct MissingData: Sendable {
         }
     }
 
-    /// A repair ends without something that this owner may have confirmed. A gateway can still count that confirmation,
-    /// and say `sent` when one more owner has stored the message.
-    package mutating func doubtConfirmations(now: Instant) { doubtedUntil = now + MissingData.doubtTime }
+    /// This owner lacks something that it may have confirmed, after a repair or a release. A gateway can still count
+    /// that confirmation, and say `sent` when one more owner has stored the message.
+    package mutating func doubtConfirmations(in slot: Slot, of ring: RingTable?, now: Instant) {
+        if ring?.owners(of: slot).currentCount != 1 { doubtedUntil[slot] = now + MissingData.doubtTime }
+    }
 
     /// Whether the beginning of a stream may be lost here, although it was `sent` and waits elsewhere.
-    package func mayLackSent(in slot: Slot, now: Instant) -> Bool { isQuarantined(slot) || now < doubtedUntil }
+    package func mayLackSent(in slot: Slot, now: Instant) -> Bool {
+        isQuarantined(slot) || now < doubtedUntil[slot] ?? .zero
+    }
 
     // MARK: Rewinding
 

@@ -41,7 +41,7 @@ extension ReplicaMachine {
             if missing.takeRewindTurn(now: accounts.cache.time) { actions.append(.rewind(from: ring.restoration)) }
             return false
         }
-        if !isSingle { missing.doubtConfirmations(now: accounts.cache.time) }
+        missing.doubtConfirmations(in: slot, of: ring, now: accounts.cache.time)
         guard isSingle || data.mayHaveBeenSent(hasReadAll: hasReadAll) else { return true }
         var loss = DataLoss(cause: .damagedLog)
         if isUnknown { loss.unknownSlots = [slot] }

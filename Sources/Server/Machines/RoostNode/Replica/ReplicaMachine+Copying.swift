@@ -47,7 +47,7 @@ extension ReplicaMachine {
     /// Merges the maxima of a page into the state and the log. Returns the messages that still have to be fetched.
     mutating func merge(_ page: CopyPage, of slot: Slot, into actions: inout [ShardAction]) -> [MissingRun] {
         var records: [ReplicaRecord] = []
-        var missing: [MissingRun] = []
+        var streams: [(index: Int, copy: StreamCopy)] = []
         for item in page.items {
             // Of a deleted account, only the fact that it is deleted is accepted.
             if let user = item.mailboxUser, accounts[user]?.accountState.isDeleted == true { continue }
@@ -63,7 +63,7 @@ extension ReplicaMachine {
             case .stream(let user, let stream):
                 let index = enter(user, of: slot)
                 records += accounts[index].merge(stream, limits: accounts.limits, freed: &freed)
-                missing += accounts[index].runs(missingOf: stream)
+                streams.append((index, stream))
                 deletions.noteFullyAcked(&accounts[index])
             case .receipt(let receipt):
                 if let merged = merge(receipt, of: slot, into: &actions) { records.append(.receipt(merged)) }
@@ -74,6 +74,8 @@ extension ReplicaMachine {
                 records.append(.lastSeen(user, at: time))
             }
         }
+        // Last, because the mark of a release comes behind the streams, and may drop messages.
+        let missing: [MissingRun] = streams.flatMap { accounts[$0.index].runs(missingOf: $0.copy) }
         records = log.takeStalledLosses(of: records, &accounts).map(\.record) + records
         logCopies(records.map { CopiedRecord(record: $0) }, of: slot, into: &actions)
         flushFreed(into: &actions)

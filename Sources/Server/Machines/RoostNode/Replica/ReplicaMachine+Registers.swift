@@ -19,6 +19,7 @@ enum RegisterSource {
     case lastRecord
 
     fileprivate var isProposal: Bool { if case .proposal = self { true } else { false } }
+    fileprivate var isReplay: Bool { if case .record = self { true } else { false } }
 }
 
 extension ReplicaMachine {
@@ -77,7 +78,12 @@ extension ReplicaMachine {
         case (.released, _):
             guard let mark = ReleaseMark(stored: state.value), mark != ReleaseMark(stored: old.value) else { break }
             let holder: Int = enter(user, of: slot)
+            let held: Int = accounts[holder].mailbox.heldMessages
             accounts[holder].forgetAll(before: mark, freed: &freed)
+            // They may have been `sent` to the new holder, and then wait at another owner.
+            if !source.isReplay, accounts[holder].mailbox.heldMessages < held {
+                missing.doubtConfirmations(in: slot, of: ring, now: accounts.cache.time)
+            }
         default: break
         }
         switch source {

@@ -6,7 +6,8 @@ import Testing
 struct MissingDataTests {
     @Test func `an owner doubts its confirmations for a minute after a repair`() {
         var missing = MissingData()
-        missing.doubtConfirmations(now: .zero)
+        missing.doubtConfirmations(in: Slot(0), of: nil, now: .zero)
+        #expect(!missing.mayLackSent(in: Slot(1), now: .zero))
         #expect(missing.mayLackSent(in: Slot(0), now: .zero + .seconds(59)))
         #expect(!missing.mayLackSent(in: Slot(0), now: .zero + .seconds(60)))
     }

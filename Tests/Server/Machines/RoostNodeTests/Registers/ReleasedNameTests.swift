@@ -74,11 +74,31 @@ import Testing
         #expect(world.cluster.pending == [2, 2, 1])
         world.cluster.link()
         world.cluster.wait(milliseconds: 20_000)
-        let waiting: [UInt8] = world.waiting()
-        #expect(waiting.last == 2)
-        withKnownIssue("a known gap in Limits.md: the others copy the mark that has dropped the first message") {
-            #expect(waiting == [1, 2])
-        }
+        #expect(world.cluster.pending == [2, 2, 2])
+        try world.cluster.restart(2)
+        world.cluster.link()
+        world.cluster.wait(milliseconds: 20_000)
+        #expect(world.cluster.pending == [2, 2, 2])
+        #expect(world.waiting() == [1, 2])
+    }
+
+    @Test func `an owner that has forgotten a message does not make the others skip it`() throws {
+        var world = try IdleAccountTests.World(nodes: 3, evicts: false)
+        world.cluster.setCut(true, 2)
+        release(&world, mark)
+        world.cluster.setCut(false, 2)
+        let client: ShardCluster.Client = world.cluster.connect(world.ann, 1, at: 2)
+        world.cluster.setCut(true, 1)
+        world.cluster.send(1, to: "bob", from: client)
+        world.cluster.setCut(false, 1)
+        _ = world.cluster.ask(.change(Address(world.bob).part(.released), .keep))
+        #expect(world.cluster.pending == [1, 0, 0])
+        world.cluster.setSlow(0, true)
+        world.cluster.send(2, to: "bob", from: client)
+        world.cluster.setSlow(0, false)
+        world.cluster.link()
+        world.cluster.wait(milliseconds: 20_000)
+        #expect(world.waiting() == [1, 2])
     }
 
     @Test func `the next release drops them, also if the clock is still behind`() throws {
