@@ -18,6 +18,8 @@ struct OpenedBackups {
     private(set) var backups: [Backup] = []
     /// Those of all backups, joined.
     private(set) var records: [BackupFormat.Record] = []
+    /// Those of all heads.
+    private(set) var contents: [Content] = []
     private(set) var isDamaged: Bool = false
     private var unopened: [UInt64] = []
     private var readParts: Set<String> = []
@@ -68,6 +70,7 @@ struct OpenedBackups {
         let asListed: [[BackupFormat.Record]] = backups.map(\.records)
         backups.sort { $0.head.savedAtMs > $1.head.savedAtMs }
         records = BackupFormat.merge(readsAllVersions ? BackupFormat.firstOfEach(asListed) : backups.map(\.records))
+        contents = backups.flatMap(\.head.contents).map { Content(Array($0)) }
     }
 
     func summary(messages: Int) -> RoostClient.Recovery {
@@ -84,6 +87,17 @@ struct OpenedBackups {
         for backup in backups { saved.apps.merge(backup.head.apps) { newer, _ in newer } }
         try records.map(contacts.applied).forEach(BackupRecords(history, steady: contacts.steady).restore)
         try history.setValue(saved, named: BackupState.name)
+    }
+
+    /// Stores the lifetimes of the conversations, and the times of blocks. Returns those.
+    func restoreSettings(in history: History, blocked: Set<String>) throws -> BlockTimes {
+        for case .lifetimes(let lifetimes) in contents.reversed() {
+            for one in lifetimes {
+                try history.setLifetime(one.seconds, in: one.chat.text, changedAt: Int64(remote: one.changedAt))
+            }
+        }
+        let savedAt: UInt64 = UInt64(clamping: backups.first?.head.savedAtMs ?? 0)
+        return try PastBlocks(history).recover(from: contents, savedAt: savedAt, blocked: blocked)
     }
 
     private mutating func add(_ retired: RetiredBackup, of user: UserName, code: RecoveryCode) async throws(Failure) {

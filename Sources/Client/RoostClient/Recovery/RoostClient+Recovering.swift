@@ -53,7 +53,9 @@ extension RoostClient {
         try confirmRecoveryCode(keys.own.device.rawValue)
         try step { step in
             try opened.absorb(into: step.history, contacts)
-            try restore(heads, with: keys, blocked: contacts.blocked, in: step.history)
+            let blocks: BlockTimes = try opened.restoreSettings(in: step.history, blocked: contacts.blocked)
+            machine?.recover(blocks: blocks)
+            try restore(opened, with: keys, in: step.history)
             try contacts.warn(in: step.history, machine?.encryption)
         }
         try await wait(to: "publish this device's keys") { state == .ready }
@@ -87,23 +89,12 @@ extension RoostClient {
         try history.write(.latestAnswer(id), to: user.text)
     }
 
-    private func restore(
-        _ heads: [BackupFormat.Head], with keys: RecoveryKeys, blocked: Set<String>, in history: History
-    ) throws {
-        let contents: [Content] = heads.flatMap(\.contents).map { Content(Array($0)) }
-        let savedAt: UInt64 = UInt64(clamping: heads.map(\.savedAtMs).max() ?? 0)
-        let blocks: BlockTimes = try PastBlocks(history).recover(from: contents, savedAt: savedAt, blocked: blocked)
-        machine?.recover(blocks: blocks)
-        for case .lifetimes(let lifetimes) in contents.reversed() {
-            for one in lifetimes {
-                try history.setLifetime(one.seconds, in: one.chat.text, changedAt: Int64(remote: one.changedAt))
-            }
-        }
+    private func restore(_ opened: OpenedBackups, with keys: RecoveryKeys, in history: History) throws {
         // Messages that wait for another device of the account come here too.
         let unread: [MessageID] = machine?.encryption.unreadMessages.compactMap(\.id) ?? []
         for id in unread where try history.hasRead(id) { machine?.forget(id) }
-        for user in heads.flatMap(\.accepted).compactMap({ UserName($0) }) { machine?.accept(user) }
-        machine?.recover(with: keys, trust: contents, now: now)
+        for user in opened.backups.flatMap(\.head.accepted).compactMap({ UserName($0) }) { machine?.accept(user) }
+        machine?.recover(with: keys, trust: opened.contents, now: now)
         try history.dismissNotices { notice in
             guard case .membersUnconfirmed(let name) = notice, let group = Address(name) else { return false }
             return machine?.encryption.keys.members(of: group)?.isAgreed == true

@@ -114,14 +114,22 @@ package struct AccountEntry: Sendable {
 
     /// Drops what former holders of the name have left. The log and outdated copies still have their mailbox, and the
     /// account no longer says that it was deleted.
-    mutating func forgetAll(before mark: ReleaseMark, freed: inout FreedSpace) {
+    /// - Returns: whether it has dropped messages. They may have been `sent` to the new holder, and wait elsewhere.
+    mutating func forgetAll(before mark: ReleaseMark, freed: inout FreedSpace) -> Bool {
+        let held: Int = mailbox.heldMessages
         release = mark
         mailbox.forgetAll(before: mark.time, freed: &freed)
         if lastSeen.time < mark.time { deleteLastSeen(freed: &freed) }
+        return mailbox.heldMessages < held
     }
 
     /// The time of a new message in this mailbox. A replay or a copy may meet the release after the message.
     mutating func date(_ sentAt: WallTime) -> WallTime { release.date(sentAt) }
+
+    /// Somebody who moves in may have messages from before the release of a namesake here.
+    func date(arriving messages: [GatewayReply.Fetched.Message]) -> [GatewayReply.Fetched.Message] {
+        messages.map { .init(number: $0.number, lostFrom: $0.lostFrom, sentAt: release.date($0.sentAt), body: $0.body) }
+    }
 
     /// Drops all data and sessions. The log records become dead.
     package mutating func wipe(sessions: inout SessionTable, freed: inout FreedSpace) {

@@ -49,9 +49,7 @@ extension ReplicaMachine {
             let missing = MissingRun(
                 user: run.user, sender: sender, key: run.stream.key, from: 1, upTo: .highest,
                 count: run.stream.messages.count)
-            // Somebody who moves in may have messages from before the release of a namesake here.
-            var messages: [GatewayReply.Fetched.Message] = run.stream.messages
-            for place in messages.indices { messages[place].sentAt = accounts[index].date(messages[place].sentAt) }
+            let messages: [GatewayReply.Fetched.Message] = accounts[index].date(arriving: run.stream.messages)
             if !merge(messages, of: missing, slot: slot, into: &actions) { isComplete = false }
             deletions.noteFullyAcked(&accounts[index])
         }

@@ -78,12 +78,8 @@ extension ReplicaMachine {
         case (.released, _):
             guard let mark = ReleaseMark(stored: state.value), mark != ReleaseMark(stored: old.value) else { break }
             let holder: Int = enter(user, of: slot)
-            let held: Int = accounts[holder].mailbox.heldMessages
-            accounts[holder].forgetAll(before: mark, freed: &freed)
-            // They may have been `sent` to the new holder, and then wait at another owner.
-            if !source.isReplay, accounts[holder].mailbox.heldMessages < held {
-                missing.doubtConfirmations(in: slot, of: ring, now: accounts.cache.time)
-            }
+            guard accounts[holder].forgetAll(before: mark, freed: &freed), !source.isReplay else { break }
+            missing.doubtConfirmations(in: slot, of: ring, now: accounts.cache.time)
         default: break
         }
         switch source {
