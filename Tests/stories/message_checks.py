@@ -57,6 +57,10 @@ def is_left_out(world, reader, message):
     return isinstance(message.chat, Group) and warned > trusted
 
 
+def has_kept_seat(reader, message):
+    return reader in message.chat.members and reader not in message.newcomers
+
+
 def is_warned_of_former_member(world, reader, message):
     """A group's marks speak of its present members. One line stands for all former ones, but a restore names each."""
     if not isinstance(message.chat, Group):
@@ -64,7 +68,7 @@ def is_warned_of_former_member(world, reader, message):
     title, group_id = f"{message.chat.name}{message.chat.born}", world.results[message.chat.born]
     line = rf"@(?:{title}|{group_id})[>:] \((\w+) is no longer in the group"
     named = re.findall(line, printed_after(world, message))
-    return reader.name in named and reader in message.at_risk or bool(named) and reader not in message.chat.members
+    return reader.name in named and reader in message.at_risk or bool(named) and not has_kept_seat(reader, message)
 
 
 def is_author_warned(world, reader, message):
@@ -134,7 +138,7 @@ def ticks(world):
             if state in TOLD or has_shown(world, reader, message):
                 continue
             detail = f"{reader.name} lacks {message.text} {state}"
-            if state == "✓✓" and isinstance(message.chat, Group) and reader in message.chat.members:
+            if state == "✓✓" and isinstance(message.chat, Group) and has_kept_seat(reader, message):
                 yield Finding("no tick of a group's message is false", detail)
             excuses = is_warned_of_former_member, is_author_warned, is_blocked_again
             if not any(excuse(world, reader, message) for excuse in excuses):

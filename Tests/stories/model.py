@@ -113,6 +113,8 @@ class Message:
     has_file: bool = False
     # Readers for whom a restore may have lost it.
     at_risk: list[Account] = field(default_factory=list)
+    # Those who have got a seat in its group since. If they had one before, they count as former members.
+    newcomers: list[Account] = field(default_factory=list)
 
 
 def password(time):

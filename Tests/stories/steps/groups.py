@@ -62,7 +62,11 @@ class AddMember(Step):
         as_admin(world, self.group, f"/add {self.name}", r"\(admin\)")
 
     def note(self, model):
-        model.groups[self.group].members.append(model.holder(self.name))
+        group, account = model.groups[self.group], model.holder(self.name)
+        group.members.append(account)
+        for message in model.messages:
+            if message.chat is group:
+                message.newcomers.append(account)
 
 
 class RemoveMember(Step):
