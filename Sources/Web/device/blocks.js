@@ -31,6 +31,9 @@ export function checkReceipt(state, receipt) {
     const { reader } = receipt;
     if (!blocksAt(state, reader)) return receipt;
     state.link.receipts.set(reader, [...state.link.receipts.get(reader) ?? [], receipt].slice(-200));
+    // The reader refuses a message that goes again if a block had dropped it, and cannot report that.
+    const only = state.copies.all.filter(({ to, notedAtMs }) => to === reader && notedAtMs).map((copy) => copy.message);
+    if (only.length > 0) state.updates.push({ type: "beyondRepair", chat: reader, only });
     fetchKeys(state, reader);
     return { ...receipt, deliveredUpTo: 0, readUpTo: 0 };
 }

@@ -22,7 +22,8 @@ import { isBarred } from "./writers.js";
  *     { type: "sent", id: number, sentAtMs?: number } | { type: "refused", id: number, code: string } |
  *     { type: "receipt" | "groupReceipt", receipt: any } | { type: "newcomer", chat: string, tells: boolean } |
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
- *     { type: "doubt", chat: string, atMs: number } | { type: "beyondRepair" | "blocked", chat: string } |
+ *     { type: "doubt", chat: string, atMs: number } | { type: "blocked", chat: string } |
+ *     { type: "beyondRepair", chat: string, only?: string[] } |
  *     { type: "restored", chat: string, lostMs: number[] } | import("../session/readers.js").Answer |
  *     { type: "identityAccepted", chat: string, reader: string } | { type: "notSentAgain", id: number, chat: string } |
  *     { type: "started" } | { type: "keepPlace", place: Place, about?: string } |
@@ -71,7 +72,7 @@ export class Changes {
             case "receipt":
                 await this.own.takeReceipt(update.receipt);
                 return this.marks.takeReceipt(update.receipt);
-            case "beyondRepair": return this.marks.giveUpUndelivered(update.chat);
+            case "beyondRepair": return this.marks.giveUpUndelivered(update.chat, update.only);
             case "identityAccepted": return this.marks.takeNewIdentity(update.chat, update.reader);
             case "groupReceipt": return this.marks.takeGroupReceipt(update.receipt);
             case "report":

@@ -178,11 +178,12 @@ export class Marks {
         for (const [id] of ending.slice(0, -reportsMax)) known.delete(id);
     }
 
-    /** @param {string} chat Stands in for the report that a block drops. */
-    async giveUpUndelivered(chat) {
+    /** @param {string} chat @param {string[]} [only] Stands in for the report that a block drops. */
+    async giveUpUndelivered(chat, only) {
         /** @type {Entry[]} */
         const all = await result(this.#entries.index("chat").getAll(IDBKeyRange.bound([chat, 0], [chat, Infinity])));
-        const ids = all.flatMap(({ tick, loss, message }) => (tick === ticks.sent && !loss && message) || []);
+        const ids = all.flatMap(({ tick, loss, message }) => (tick === ticks.sent && !loss && message) || [])
+            .filter((id) => only?.includes(id) ?? true);
         await this.takeReport({ chat, reader: chat, state: states.lost, ids });
     }
 

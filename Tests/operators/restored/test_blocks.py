@@ -1,4 +1,4 @@
-"""Eve writes during blocks of the lost time. She does not know of them, so she sends it all again."""
+"""People write during blocks of the lost time. They do not know of them, so they send it all again."""
 
 import pytest
 
@@ -8,9 +8,11 @@ from released.samples.terminal import Terminal
 
 from .service import Service
 
+pytestmark = pytest.mark.needs("chromium")
 
-@pytest.mark.needs("chromium")
-def test_what_a_block_has_dropped_stays_dropped(own_network, roost, port):
+
+@pytest.fixture
+def people(own_network, roost, port):
     with Service(roost, roost, port) as service:
         service.start(1)
         service.operate("init", "--expect", 1, "--slots", 8)
@@ -22,34 +24,65 @@ def test_what_a_block_has_dropped_stays_dropped(own_network, roost, port):
         mira.sign_up()
         for terminal in ada, eve:
             terminal.see("connected to")
+        yield service, ada, eve, mira
 
-        def write(name, text):
-            eve.write(name, text)
-            eve.has(name, text, "✓")
 
-        for reader in ada, mira:
-            write(reader.user, "Hello")
-            reader.has("eve", "Hello")
-        service.operate("backup", service.folder / "backup", "--pace", 100)
-        ada.enter("/block eve")
-        write("ada", "Dropped first")
-        ada.enter("/unblock eve")
-        ada.leave()
-        write("ada", "Allowed")
-        # The restore loses this block. The second call waits for the page's note of it.
-        mira.page.evaluate("document.querySelector('.app').home.setBlocked('eve', true)")
-        mira.page.evaluate("document.querySelector('.app').home.client.catchUp()")
-        write("mira", "Dropped second")
-        eve.leave()
+def restore(service):
+    service.start(1)
+    service.operate("restore", service.folder / "backup", "--expect", 1, "--slots", 8)
+    service.wait_until_ready()
 
-        service.start(1)
-        service.operate("restore", service.folder / "backup", "--expect", 1, "--slots", 8)
-        service.wait_until_ready()
-        mira.open()
-        ada, eve = Terminal(service, "ada"), Terminal(service, "eve")
-        write("mira", "Allowed")
-        for reader in ada, mira:
-            reader.has("eve", "Allowed")
-            assert "Dropped" not in str(reader.history("eve"))
-            eve.has(reader.user, "Dropped", "could not")
-        assert "block" not in str(eve.history("ada") + eve.history("mira"))
+
+def test_what_a_block_has_dropped_stays_dropped(people):
+    service, ada, eve, mira = people
+
+    def write(name, text):
+        eve.write(name, text)
+        eve.has(name, text, "✓")
+
+    for reader in ada, mira:
+        write(reader.user, "Hello")
+        reader.has("eve", "Hello")
+    service.operate("backup", service.folder / "backup", "--pace", 100)
+    ada.enter("/block eve")
+    write("ada", "Dropped first")
+    ada.enter("/unblock eve")
+    ada.leave()
+    write("ada", "Allowed")
+    # The restore loses this block. The second call waits for the page's note of it.
+    mira.page.evaluate("document.querySelector('.app').home.setBlocked('eve', true)")
+    mira.page.evaluate("document.querySelector('.app').home.client.catchUp()")
+    write("mira", "Dropped second")
+    eve.leave()
+
+    restore(service)
+    mira.open()
+    ada, eve = Terminal(service, "ada"), Terminal(service, "eve")
+    write("mira", "Allowed")
+    for reader in ada, mira:
+        reader.has("eve", "Allowed")
+        assert "Dropped" not in str(reader.history("eve"))
+        eve.has(reader.user, "Dropped", "could not")
+    assert "block" not in str(eve.history("ada") + eve.history("mira"))
+
+
+def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_refused_copy(people):
+    service, ada, eve, mira = people
+    for author in eve, mira:
+        author.write("ada", "Hello")
+        ada.has(author.user, "Hello")
+    home = "document.querySelector('.app').home"
+    eve.enter("/block ada")
+    mira.page.evaluate(f"{home}.setBlocked('ada', true)")
+    service.operate("backup", service.folder / "backup", "--pace", 100)
+    ada.enter("/block eve")
+    ada.enter("/block mira")
+    eve.write("ada", "Dropped")
+    mira.page.evaluate(home + ".client.send({ to: 'ada', body: { text: 'Dropped' } })")
+    eve.has("ada", "Dropped", "✓")
+    mira.find(".mine", "Dropped").get_by_label("Sent").wait_for()
+
+    restore(service)
+    eve.has("ada", "Dropped", "could not")
+    mira.has("ada", "Dropped", "Not delivered")
+    assert "Dropped" not in ada.printed()

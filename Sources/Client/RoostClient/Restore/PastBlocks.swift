@@ -79,9 +79,10 @@ struct PastBlocks {
     }
 
     /// Stands in for the report that a block drops.
-    func giveUpUndelivered(to reader: String) throws {
+    func giveUpUndelivered(to reader: String, only ids: [MessageID]?) throws {
         let sql: String = "SELECT hash FROM message WHERE conversation = ? AND status = ? AND hash IS NOT NULL"
         let hashes: [Data] = try history.rows(sql, [reader, Resends.sent]).map { $0[0] }
-        try history.receive(Report(.lost, hashes.compactMap { MessageID(Array($0)) }), by: reader, in: reader)
+        let lost: [MessageID] = hashes.compactMap { MessageID(Array($0)) }.filter { ids?.contains($0) ?? true }
+        try history.receive(Report(.lost, lost), by: reader, in: reader)
     }
 }

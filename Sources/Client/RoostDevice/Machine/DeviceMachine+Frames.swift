@@ -42,6 +42,9 @@ extension DeviceMachine {
             if let user = receipt.reader.user, blockedTimes.contains(user.text, at: .max) {
                 guard reports.uncheckedReceipts.count < ReportState.earlyReceiptsMax else { return }
                 reports.uncheckedReceipts.append(receipt)
+                if case let copies = encryption.refusableMessages(of: user), !copies.isEmpty {
+                    step.history.append(.beyondRepair(user, only: copies))
+                }
                 return refreshKeys(of: user)
             }
             step.history.append(.receipt(receipt))
