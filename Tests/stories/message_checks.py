@@ -77,7 +77,7 @@ def is_author_warned(world, reader, message):
     is_warned = f"{title}: if an earlier message of yours has one tick" in printed_after(world, message)
     # A new device may not know the title yet.
     sees_gap = any(shows_gap(device, message, rf"@({title}|~\w+)") for device in devices_ever(world, reader))
-    return is_warned and (sees_gap or reader not in message.chat.members) and mark(world, message) == "✓"
+    return is_warned and (sees_gap or not has_kept_seat(reader, message)) and mark(world, message) == "✓"
 
 
 def is_blocked_again(world, reader, message):

@@ -21,7 +21,7 @@ const lastBlock = (state, user, atMs = Infinity) =>
     state.self.blocks?.filter((block) => block.user === user && block.startMs <= atMs).at(-1);
 
 /** @param {State} state @param {string} user */
-function blocksAt(state, user, atMs = Infinity) {
+export function blocksAt(state, user, atMs = Infinity) {
     const last = lastBlock(state, user, atMs);
     return !!last && (!last.endMs || atMs < last.endMs);
 }

@@ -1,5 +1,7 @@
 """People write during blocks of the lost time. They do not know of them, so they send it all again."""
 
+import re
+
 import pytest
 
 from released.samples.browser import Browser
@@ -66,23 +68,40 @@ def test_what_a_block_has_dropped_stays_dropped(people):
     assert "block" not in str(eve.history("ada") + eve.history("mira"))
 
 
-def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_refused_copy(people):
+@pytest.mark.parametrize("comes_back", [False, True])
+def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_dropped_message(people, comes_back):
     service, ada, eve, mira = people
+    home = "document.querySelector('.app').home"
     for author in eve, mira:
         author.write("ada", "Hello")
         ada.has(author.user, "Hello")
-    home = "document.querySelector('.app').home"
     eve.enter("/block ada")
     mira.page.evaluate(f"{home}.setBlocked('ada', true)")
     service.operate("backup", service.folder / "backup", "--pace", 100)
+    if comes_back:
+        eve.enter("/unblock ada")
+        mira.page.evaluate(f"{home}.setBlocked('ada', false)")
     ada.enter("/block eve")
     ada.enter("/block mira")
-    eve.write("ada", "Dropped")
-    mira.page.evaluate(home + ".client.send({ to: 'ada', body: { text: 'Dropped' } })")
-    eve.has("ada", "Dropped", "✓")
-    mira.find(".mine", "Dropped").get_by_label("Sent").wait_for()
+    ada.leave()
 
+    def write(text):
+        eve.write("ada", text)
+        mira.page.evaluate(f"{home}.client.send({{ to: 'ada', body: {{ text: '{text}' }} }})")
+        eve.has("ada", text, "✓")
+        mira.find(".mine", text).get_by_label("Sent").wait_for()
+
+    write("Dropped")
     restore(service)
-    eve.has("ada", "Dropped", "could not")
+    if comes_back:
+        eve.see("your block of ada")
+        mira.find(".event", "Your block of").wait_for()
+    write("Later")
+    ada = Terminal(service, "ada")
+    for author in eve, mira:
+        ada.has(author.user, "Later")
+    eve.has("ada", "Later", "✓✓")
+    mira.find(".mine", "Later").get_by_label(re.compile("Delivered|Read")).wait_for()
+    eve.has("ada", "Dropped", "not delivered")
     mira.has("ada", "Dropped", "Not delivered")
     assert "Dropped" not in ada.printed()
