@@ -17,6 +17,7 @@ import "./history/scenarios.test.js";
 import "./screens/languages.test.js";
 import "./history/texts.test.js";
 import "./screens/links.test.js";
+import "./screens/links-fuzz.test.js";
 import "./screens/names.test.js";
 import "./screens/typing.test.js";
 import "./session/push.test.js";

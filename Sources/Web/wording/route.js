@@ -20,8 +20,11 @@ export const linkValues = () => new URLSearchParams(location.hash.slice(1));
 /** Takes a link's secret out of the address, and returns to the list. */
 export const dropLink = () => history.replaceState(null, "", "#/");
 
+/** @param {string} part Half a surrogate pair would make `encodeURIComponent` throw. */
+const encoded = (part) => encodeURIComponent(String(part).replace(/\p{Cs}/gu, "\ufffd"));
+
 /** @param {...string} parts */
-export const pathTo = (...parts) => `#/${parts.map(encodeURIComponent).join("/")}`;
+export const pathTo = (...parts) => `#/${parts.map(encoded).join("/")}`;
 
 /** @param {...string} parts */
 export const go = (...parts) => void (location.hash = pathTo(...parts));
