@@ -1,5 +1,6 @@
 """Stories with real nodes and terminals: written and seeded ones, and with --long fresh ones from STORIES_SEED."""
 
+import functools
 import os
 import pathlib
 import random
@@ -10,14 +11,24 @@ import pytest
 from harness import build
 from harness.waiting import PATIENCE
 
-from . import step
+from . import inventing, pairs, step
 from .search import Search
+from .steps.accounts import Move
+from .steps.restoring import Restore
+from .steps.theft import StealLogin, StealPassword
 
 pytestmark = pytest.mark.needs("libfaketime")
 WRITTEN = sorted(pathlib.Path(__file__).with_name("written").glob("*.txt"))
 # A terminal has once stayed disconnected in this story, under a shifted clock. The cause is not known.
 LONG = {"streams-keep-their-order"}
-FRESH = 300
+FRESH, THEFTS = 300, 150
+
+
+def kinds_of(*bases):
+    return {name for name, kind in step.KINDS.items() if issubclass(kind, bases)}
+
+
+THIEVES = kinds_of(StealPassword, StealLogin)
 
 
 @pytest.mark.parametrize("path", [
@@ -33,18 +44,55 @@ def test_seeded_stories_keep_the_promises(roost):
     assert subprocess.run([build.ROOT / "Tests/tool", *map(str, words)]).returncode == 0
 
 
+def play_fresh(search, count, is_needed):
+    """Plays those of `count` seeds for whose number and seed `is_needed` holds. Returns the failures as one text."""
+    first = int(os.environ.get("STORIES_SEED") or random.randrange(10**6))
+    seeds = (seed for number, seed in enumerate(range(first, first + count)) if is_needed(number, seed))
+    reports = [failure for _, _, failure in search.play_fresh(seeds)]
+    print(f"STORIES_SEED={first}: {reports.count('')} of {len(reports)} stories have passed.")
+    return "\n".join(filter(None, reports))
+
+
 @pytest.mark.long
 @pytest.mark.timeout(12 * 3600)
 def test_fresh_stories_keep_the_promises_and_all_pairs_meet(roost):
-    first = int(os.environ.get("STORIES_SEED") or random.randrange(10**6))
-    search, reports = Search(roost), []
-
-    def is_needed(seed):
-        return seed < first + FRESH or search.pairs.unmet()
-
-    for _, _, failure in search.play_fresh(filter(is_needed, range(first, first + 2 * FRESH))):
-        reports.append(failure)
-    print(f"STORIES_SEED={first}: {reports.count('')} of {len(reports)} stories have passed.\n{search.pairs}")
-    if any(reports):
-        pytest.fail("\n".join(filter(None, reports)), pytrace=False)
+    search = Search(roost)
+    failures = play_fresh(search, 2 * FRESH, lambda number, _: number < FRESH or search.pairs.unmet())
+    print(search.pairs)
+    if failures:
+        pytest.fail(failures, pytrace=False)
     assert not search.pairs.unmet()
+
+
+class Thefts(pairs.Pairs):
+    """Also keeps the kinds that were done in each story with a thief."""
+
+    def __init__(self):
+        super().__init__()
+        self.played = []
+
+    def add(self, trail):
+        super().add(trail)
+        if (kinds := {kind for kind, _ in trail}) & THIEVES:
+            self.played.append(kinds)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(12 * 3600)
+def test_fresh_stories_with_a_thief_keep_the_promises(roost):
+    search = Search(roost)
+    search.pairs = thefts = Thefts()
+    # Nothing steers these, so a story that is passed over changes no other.
+    search.invent = functools.cache(lambda seed: inventing.invent(seed, pairs.Pairs()).story)
+
+    def is_needed(_, seed):
+        return len(thefts.played) < THEFTS and any(each.kind in THIEVES for each in search.invent(seed))
+
+    failures = play_fresh(search, 20 * THEFTS, is_needed)
+    sorts = {"a thief": THIEVES, "a restore": kinds_of(Restore), "a move": kinds_of(Move)}
+    sorts |= {kind: {kind} for kind in sorted(THIEVES)}
+    counts = {name: sum(bool(kinds & done) for done in thefts.played) for name, kinds in sorts.items()}
+    print("".join(f"{count:4} with {name}\n" for name, count in counts.items()))
+    if failures:
+        pytest.fail(failures, pytrace=False)
+    assert counts["a thief"] >= THEFTS and counts["a restore"] and counts["a move"]

@@ -4,8 +4,9 @@ import base64
 import dataclasses
 import hashlib
 import os
+import re
 
-from harness import packages
+from harness import build, packages
 from harness.http_client import request
 from harness.operating import admin_port, admin_token
 from operators.restoring.case import admin
@@ -16,6 +17,14 @@ ADD, REMOVE = b"\1", b"\2"
 REFUSALS = {
     "UNAUTHENTICATED", "WRONG_CREDENTIALS", "BAD_KEYS", "NO_KEYS", "BAD_RESET_LINK", "CODE_PROTECTED", "CODE_ENDED",
     "ACCOUNT_DISABLED", "TOKEN_WRONG", "SIGN_ON_FAILED"}
+SECTION = (build.ROOT / "Sources/Docs/Run/Security.md").read_text().split("## What each proof may do")[1]
+HEAD, _, *ROWS = ([cell.strip() for cell in line.split("|")[1:-1]] for line in SECTION.split("\n\n")[1].splitlines())
+TABLE = {proof: {row[0]: row[column] for row in ROWS} for column, proof in enumerate(HEAD) if proof}
+DEEDS = [row[0] for row in ROWS]
+
+
+def does(holder, deed):
+    return bool(getattr(holder, re.sub(r"\W", "_", deed))())
 
 
 def text(value):
@@ -80,14 +89,15 @@ class Holder:
     def also(self, **proofs):
         return dataclasses.replace(self, **proofs)
 
+    def send(self, line, body):
+        (method, path), node = line.split(), self.account.node
+        if path.startswith("/admin"):
+            return request(method, f"http://127.0.0.1:{admin_port(node)}{path}", body, token=self.secret)
+        return request(method, f"{node.url}/v1/{path}", body, token=self.device.token)
+
     def ask(self, line, **body):
         """The answer, unless the proof is refused. Any other error would prove nothing."""
-        (method, path), node = line.split(), self.account.node
-        body.setdefault("password", self.secret)
-        if path.startswith("/admin"):
-            answer = request(method, f"http://127.0.0.1:{admin_port(node)}{path}", body, token=self.secret)
-        else:
-            answer = request(method, f"{node.url}/v1/{path}", body, token=self.device.token)
+        answer = self.send(line, {"password": self.secret, **body})
         assert answer.status < 300 or answer.json()["error"]["code"] in REFUSALS, f"{line}: {answer.text}"
         return answer.status < 300 and answer
 

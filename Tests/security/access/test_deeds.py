@@ -1,23 +1,12 @@
 """Each cell of the manual's table of proofs, on a real node."""
 
 import base64
-import re
 
 import pytest
 
-from harness import build
-
-from .holders import NEW, PASSWORD, REMOVE, SIGNED, Account, Keys, encoded, text
+from .holders import DEEDS, NEW, PASSWORD, REMOVE, SIGNED, TABLE, Account, Keys, does, encoded, text
 
 pytestmark = pytest.mark.needs("openssl")
-SECTION = (build.ROOT / "Sources/Docs/Run/Security.md").read_text().split("## What each proof may do")[1]
-HEAD, _, *ROWS = ([cell.strip() for cell in line.split("|")[1:-1]] for line in SECTION.split("\n\n")[1].splitlines())
-TABLE = {proof: {row[0]: row[column] for row in ROWS} for column, proof in enumerate(HEAD) if proof}
-DEEDS = [row[0] for row in ROWS]
-
-
-def does(holder, deed):
-    return bool(getattr(holder, re.sub(r"\W", "_", deed))())
 
 
 def possible(holder):

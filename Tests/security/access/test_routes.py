@@ -1,53 +1,34 @@
 """Each route of both ports, with each kind of proof as its token. routes.txt says whom a route admits."""
 
-import contextlib
-import http.client
 import json
-import pathlib
 import re
 
 import pytest
 
-from harness import build, packages
+from harness import build
 from harness.http_client import request
 from harness.operating import admin_port
-from harness.waiting import PATIENCE
 from operators.restoring.case import admin
 from released.surfaces.node import routes
 
 from .holders import PASSWORD, Account, Keys
+from .routes import ROWS, begin, is_admitted, is_welcome
 
-client, errors = packages.modules("crypto", "websockets.sync.client", "websockets.exceptions")
 pytestmark = pytest.mark.needs("openssl")
-LINES = [line.split() for line in (pathlib.Path(__file__).parent / "routes.txt").read_text().splitlines()]
-ROWS = {(row[0], row[2], method): row[1] for row in LINES if row and row[0] != "#" for method in row[3:]}
 ADMITTED = {
     "login": {"login", "linked device"}, "admin": {"operator"}, "manager": {"operator", "manager"},
     "reader": {"operator", "manager", "reader", "wall screen"}}
-REFUSALS = re.compile(b'"(UNAUTHENTICATED|ACCOUNT_DISABLED|TOKEN_MISSING|TOKEN_WRONG|NOT_ALLOWED)"')
-
-
-def begin(node, port, path, method, token, body=b"[", length=1):
-    """By default the body is no JSON, so that little changes."""
-    connection = http.client.HTTPConnection("127.0.0.1", admin_port(node) - 2 * (port == "client"), timeout=PATIENCE)
-    is_part = "uploads" in path
-    fields = {
-        "Content-Type": "application/offset+octet-stream" if is_part else "application/json", "Upload-Offset": "0",
-        "Tus-Resumable": "1.0.0", **({"Authorization": f"Bearer {token}"} if token else {})}
-    target = path.replace("/v1/media/*", "/v1/media/" + "A" * 43).replace("*", "1")
-    if method in ("GET", "HEAD"):
-        connection.request(method, target, None, fields)
-    else:
-        connection.request(method, target, body, {**fields, "Content-Length": length})
-    return connection
-
-
-def is_admitted(connection):
-    answer = connection.getresponse()
-    body = answer.read()
-    connection.close()
-    assert answer.status not in (429, 500), body
-    return not (REFUSALS.search(body) if body else answer.status in (401, 403))
+SHELLS = build.ROOT / "Sources/Server/Shells"
+VERBS = "(?:get|head|post|put|patch|delete)"
+# The first argument of whatever adds a route.
+ADDED = re.compile(
+    rf"(?:\bRoute(?:\.init)?\(|\brouter\s*\.(?:{VERBS}|on|group|addRoutes)\(|\.answer\(\s*{VERBS}:|^ +(?:get|post)\("
+    rf"|\bcase \(\.{VERBS},)\s*([^,)]*)", re.MULTILINE)
+# These pass a path on, name a constant that has a row, or serve the browser's files.
+INDIRECT = {
+    ("Route.swift", "RouterPath(path"), ("AdminFeature.swift", "path"), ("RegionResources.swift", "path"),
+    ("SignOnResources.swift", "SignOn.returnPath"), ("DashboardDoor.swift", "AdminCaller.sessionPath"),
+    ("WebFileResource.swift", "file.path")}
 
 
 def dashboard(node, name, **terms):
@@ -67,6 +48,9 @@ def tokens(site):
             ended.operate(verb)
         found[f"after {verb}"] = ended.phone.token
     assert site.call("users", {"name": ended.name, "password": PASSWORD, "session": True})["token"]
+    left = Account(site)
+    assert site.log_out(sub=left.name) == 200
+    found["after the provider's logout"] = left.phone.token
     renewed = Keys(site.log_in(account.name, PASSWORD))
     assert account.owner.log_in(device=str(renewed.id))
     account.operate(f"devices/{account.phone.id}/log-out")
@@ -79,12 +63,20 @@ def tokens(site):
 
 
 def test_each_route_has_a_row(site):
-    source = "".join(path.read_text() for path in (build.ROOT / "Sources/Server/Shells").rglob("*.swift"))
+    source = "".join(path.read_text() for path in SHELLS.rglob("*.swift"))
     paths = set(re.findall(r'"(/(?:[a-z][a-z0-9/:-]*[a-z0-9]))"', source))
     found = {tuple(route.split()) for route in routes(site.nodes[0], paths)}
     found -= {(port, path, "HEAD") for port, path, method in found if method == "GET"}
     assert not (new := sorted(found - set(ROWS))), f"add these to routes.txt: {new}"
     assert sorted(set(ROWS) - found) == [], "these are no routes"
+
+
+def test_no_path_escapes_the_search_for_routes():
+    """The test above finds only plain literals."""
+    known = {f'"{path}"' for _, path, _ in ROWS}
+    added = {(file.name, path) for file in SHELLS.rglob("*.swift") for path in ADDED.findall(file.read_text())}
+    unknown = {(name, path) for name, path in added if re.sub(r":\w+", "*", path) not in known}
+    assert unknown == INDIRECT, "write each path as one literal of small letters, and add it to routes.txt"
 
 
 def test_the_hostile_clients_know_each_route():
@@ -105,15 +97,7 @@ def test_each_route_admits_whom_its_row_names(site):
 
 
 def test_a_websocket_admits_only_a_login(site):
-    def is_welcome(token):
-        url = site.nodes[0].url.replace("http", "ws") + "/v1/connect"
-        with client.connect(url, subprotocols=["roost.v1.json"], proxy=None, open_timeout=PATIENCE) as socket:
-            socket.send(json.dumps({"hello": {"token": token}}))
-            with contextlib.suppress(errors.ConnectionClosed):
-                return "welcome" in json.loads(socket.recv(PATIENCE))
-        return False
-
-    assert {proof for proof, token in tokens(site).items() if is_welcome(token)} == ADMITTED["login"]
+    assert {proof for proof, token in tokens(site).items() if is_welcome(site.nodes[0], token)} == ADMITTED["login"]
 
 
 def test_a_slow_request_does_not_outlast_a_login_to_the_dashboard(site):

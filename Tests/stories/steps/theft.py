@@ -1,4 +1,6 @@
-"""A thief with one proof locks the owner out. An operator takes the account back, and the owner uses the code."""
+"""A thief with one proof locks the owner out. The owner gets the account back, with or without an operator."""
+
+from security.access.holders import DEEDS
 
 from ..access_checks import succeeds
 from ..device import Device
@@ -16,8 +18,9 @@ from .devices import (
     reset_link,
     use_code,
 )
+from .thief import RULE, Thief, expect_ended, token_of
 
-STOLEN, RULE = "stolen horse", "a thief keeps nothing"
+STOLEN = "stolen horse"
 
 
 class StealPassword(UseCode):
@@ -26,18 +29,37 @@ class StealPassword(UseCode):
     def allowed(self, model):
         return model.is_present(self.name) and has_code(model, self.name) and model.holder(self.name).saved
 
+    def try_routes(self, world, account):
+        with world.session(self.name) as token:
+            Thief.with_login(world, self.name, token, account.password).try_all("password")
+
     def set_password(self, world, account):
-        """Returns the linked device that the thief then has, if any."""
+        """Returns the linked device or the token that the thief then has, if any."""
         body = {"password": account.password, "newPassword": STOLEN, "removeDevices": True}
-        world.route(world.home(self.name), "PUT /v1/me/password", body, world.log_in(self.name)).ok()
+        token = world.log_in(self.name)
+        world.route(world.home(self.name), "PUT /v1/me/password", body, token).ok()
+        return token
+
+    def break_in(self, world, account):
+        """Returns the thief's linked device or None, and all the thief's tokens."""
+        lose_all(world, self.name)
+        self.try_routes(world, account)
+        held = self.set_password(world, account)
+        device = held if isinstance(held, Device) else None
+        login = world.route(world.home(self.name), "POST /v1/sessions", {"name": self.name, "password": STOLEN})
+        return device, [*filter(None, [token_of(device) if device else held]), login.ok().json()["token"]]
+
+    def expect_nothing_left(self, world, tokens):
+        expect_ended(world, self.name, tokens)
+        for site in world.serving():
+            answer = world.route(site, "POST /v1/sessions", {"name": self.name, "password": STOLEN})
+            world.expect(answer.status == 401, RULE, f"the password of {self.name} gets {answer.status}")
 
     def perform(self, world):
         require_take_back(world)
         account, home = world.model.holder(self.name), world.home(self.name)
-        lose_all(world, self.name)
-        thief = self.set_password(world, account)
-        login = {"name": self.name, "password": STOLEN}
-        token = world.route(home, "POST /v1/sessions", login).ok().json()["token"]
+        thief, tokens = self.break_in(world, account)
+        login, token = {"name": self.name, "password": STOLEN}, tokens[-1]
 
         spare = {"code": reset_link(home, self.name)}
         ResetPassword.perform(TakeBack(self.name), world)
@@ -55,6 +77,7 @@ class StealPassword(UseCode):
         now = world.model.now
         world.saved_chats[now] = world.saved_chats[account.saved]
         world.keep(world.devices[now].run(account.home, "recovery", "new", "--password", password(now)).stdout)
+        self.expect_nothing_left(world, tokens)
 
     def note(self, model):
         super().note(model)
@@ -62,12 +85,19 @@ class StealPassword(UseCode):
 
 
 class StealDevice(StealPassword):
+    def try_routes(self, world, account):
+        Thief.with_device(world, world.device(self.name)).try_all("linked device")
+
     def set_password(self, world, account):
         world.device(self.name).run(account.home, "recovery", "password", "--password", STOLEN)
         return world.device(self.name)
 
 
 class StealCode(StealPassword):
+    def try_routes(self, world, account):
+        with world.session(self.name) as token:
+            Thief.with_code(world, self.name, token, world.result(account, "code")).try_all("recovery code")
+
     def set_password(self, world, account):
         thief = Device(world, self.name, f"thief{world.model.now}")
         use_code(world, account, thief, "--password", STOLEN, "--remove-others")
@@ -76,6 +106,11 @@ class StealCode(StealPassword):
 
 class StealResetLink(StealPassword):
     weight = 1
+
+    def try_routes(self, world, account):
+        link = reset_link(world.home(self.name), self.name)
+        with world.session(self.name) as token:
+            Thief.with_login(world, self.name, token, link).try_all("reset link")
 
     def set_password(self, world, account):
         home = world.home(self.name)
@@ -87,14 +122,11 @@ class StealLogin(ChangePassword):
 
     def perform(self, world):
         home, token = world.home(self.name), world.log_in(self.name)
-        listed = world.route(home, "GET /v1/devices", token=token).ok().json()
-        removals = [f"DELETE /v1/devices/{device}" for device in listed.get("linked", [])[:1]]
-        for line in "PUT /v1/me/password", "DELETE /v1/me", *removals:
-            answer = world.route(home, line, {"password": STOLEN, "newPassword": STOLEN}, token)
-            world.expect(answer.status in (401, 403), RULE, f"{line} answers {answer.status} {answer.text}")
-        [stolen] = [each["device"] for each in listed["devices"] if each.get("current")]
+        thief = Thief.with_login(world, self.name, token)
+        thief.try_all("login")
         with world.session(self.name) as own:
-            world.route(home, f"DELETE /v1/devices/{stolen}", token=own).ok()
+            world.route(home, f"DELETE /v1/devices/{thief.device.id}", token=own).ok()
+        expect_ended(world, self.name, [token])
         world.keep(token)
 
     def note(self, model):
@@ -109,9 +141,9 @@ class WreckByPassword(StealPassword):
     def perform(self, world):
         require_take_back(world)
         account, now = world.model.holder(self.name), world.model.now
-        lose_all(world, self.name)
+        linked, tokens = self.break_in(world, account)
         # The nodes refuse all this to a stolen device, which has set the password.
-        if linked := self.set_password(world, account):
+        if linked:
             for verb in "new", "off":
                 linked.run(account.home, "recovery", verb, "--password", STOLEN, code=None)
         thief = Device(world, self.name, f"wrecker{now}")
@@ -119,6 +151,7 @@ class WreckByPassword(StealPassword):
         thief.terminal.see("/add-device")
         thief.ask("/new-identity", STOLEN, answer="you have a new identity|the recovery code stays")
         thief.stop()
+        tokens.append(token_of(thief))
 
         TakeBack(self.name).perform(world)
         device = world.devices[now]
@@ -126,6 +159,7 @@ class WreckByPassword(StealPassword):
         world.keep(device.run(account.home, "recovery", "new", "--password", password(now)).stdout)
         expect_saved_chats(world, account, device)
         world.saved_chats[now] = world.saved_chats[account.saved]
+        self.expect_nothing_left(world, tokens)
 
 
 class WreckByDevice(WreckByPassword, StealDevice):
@@ -134,3 +168,27 @@ class WreckByDevice(WreckByPassword, StealDevice):
 
 class WreckByCode(WreckByPassword, StealCode):
     pass
+
+
+class OustPassword(StealPassword):
+    """The recovery code wins without an operator."""
+
+    weight = 1
+
+    def perform(self, world):
+        require_take_back(world)
+        _, tokens = self.break_in(world, world.model.holder(self.name))
+        UseCode.perform(self, world)
+        self.expect_nothing_left(world, tokens)
+
+    def note(self, model):
+        UseCode.note(self, model)
+
+
+class OustDevice(OustPassword, StealDevice):
+    """Meanwhile the thief tries to end the code, with the new password."""
+
+    def set_password(self, world, account):
+        device = super().set_password(world, account)
+        Thief.with_device(world, device).also(secret=STOLEN).expect_refusal(DEEDS[-3:], "a password set by a device")
+        return device
