@@ -295,6 +295,18 @@ def test_a_name_is_given_back_twice_in_a_region(start_cluster):
     assert times[0] < times[1]
 
 
+def test_senders_learn_that_a_name_of_an_unlinked_region_was_given_back(start_cluster):
+    europe, asia = linked_regions(start_cluster)
+    priya = join(asia, "priya")
+    join(europe, LOST)
+    create(priya, LOST)
+    europe.kill()
+    operate(asia, "region", "unlink", "europe", "--yes")
+    eventually(give_back, asia, LOST)
+    give_back(asia, "newcomer")
+    assert ["returnedAtMs" in priya.request("GET", f"/v1/users/{name}") for name in (LOST, "newcomer")] == [True, False]
+
+
 def test_a_lost_name_leaves_the_groups_and_contacts_of_other_regions(start_cluster):
     europe, asia = linked_regions(start_cluster)
     priya = join(asia, "priya")

@@ -57,6 +57,18 @@ def test_a_terminal_hears_of_all_changes_but_its_own(node, person, tmp_path):
     alice.prints("was added and can read your messages")
 
 
+def test_a_terminal_hears_once_that_another_device_has_ended_the_code(node, tmp_path):
+    ended = "has ended your recovery code"
+    run(node, tmp_path, "listen", "--count", 0, "--register")
+    code = run(node, tmp_path, "recovery", "new").stdout
+    run(node, tmp_path / "thief", "recovery", "use", typed=code)
+    run(node, tmp_path / "thief", "recovery", "off")
+    assert ended not in run(node, tmp_path / "thief", "send", "alice", "one").stderr
+    printed = run(node, tmp_path, "send", "alice", "two").stderr
+    assert ended in printed and "roost recovery take-over" in printed
+    assert ended not in run(node, tmp_path, "send", "alice", "three").stderr
+
+
 def test_stored_warnings_reach_a_script_once_and_stay_for_the_chat(node, person, tmp_path):
     run(node, tmp_path, "listen", "--count", 0, "--register")
     sample = json.loads((nodes.ROOT / "Tests/released/records/known-logins").read_text())["terminal"]

@@ -21,19 +21,24 @@ const lastBlock = (state, user, atMs = Infinity) =>
     state.self.blocks?.filter((block) => block.user === user && block.startMs <= atMs).at(-1);
 
 /** @param {State} state @param {string} user */
-export function blocksAt(state, user, atMs = Infinity) {
+function blocksAt(state, user, atMs = Infinity) {
     const last = lastBlock(state, user, atMs);
     return !!last && (!last.endMs || atMs < last.endMs);
 }
 
+/** @param {State} state @param {string} user @param {number} sinceMs */
+const hasBlocked = (state, user, sinceMs) =>
+    !!state.self.blocks?.some(({ startMs }) => blocksAt(state, user, Math.max(sinceMs, Number(startMs))));
+
 /** @param {State} state @param {any} receipt A blocked reader's ticks wait for its keys, which may show a loss. */
 export function checkReceipt(state, receipt) {
     const { reader } = receipt;
+    // A block since a restore may have dropped the report that the reader has refused a copy.
+    for (const lostMs of state.self.doubtedMs ?? []) {
+        if (hasBlocked(state, reader, lostMs[1])) state.updates.push({ type: "restored", chat: reader, lostMs });
+    }
     if (!blocksAt(state, reader)) return receipt;
     state.link.receipts.set(reader, [...state.link.receipts.get(reader) ?? [], receipt].slice(-200));
-    // The reader refuses a message that goes again if a block had dropped it, and cannot report that.
-    const only = state.copies.all.filter(({ to, notedAtMs }) => to === reader && notedAtMs).map((copy) => copy.message);
-    if (only.length > 0) state.updates.push({ type: "beyondRepair", chat: reader, only });
     fetchKeys(state, reader);
     return { ...receipt, deliveredUpTo: 0, readUpTo: 0 };
 }
@@ -65,6 +70,29 @@ export function learnBlocks(state, more) {
         }
     }
     addBlocks(state, more);
+    showGaps(state);
+}
+
+/**
+ * Remembers a copy that it has refused: this device may have missed the end of that block.
+ *
+ * @param {State} state
+ * @param {import("./state.js").Incoming} incoming
+ */
+export function noteRefusal(state, { place: { author: user }, body }) {
+    const copy = { user, firstSentAtMs: noteOf(body) };
+    state.changeSelf({ refusedCopies: [...state.self.refusedCopies ?? [], copy].slice(-200) });
+}
+
+/** @param {State} state It shows a line for the refused copies that no block has dropped after all. */
+function showGaps(state) {
+    const { refusedCopies = [] } = state.self;
+    const missed = refusedCopies.filter(({ user, firstSentAtMs }) => !blocksAt(state, user, firstSentAtMs));
+    if (missed.length === 0) return;
+    state.changeSelf({ refusedCopies: refusedCopies.filter((copy) => !missed.includes(copy)) });
+    for (const chat of new Set(missed.map(({ user }) => user))) {
+        state.tell(chat, "", { event: "lost", count: missed.filter(({ user }) => user === chat).length });
+    }
 }
 
 /** @param {State} state */

@@ -3,7 +3,7 @@ import { toBase64 } from "../encryption/bytes.js";
 import { openMessage } from "../encryption/message.js";
 import { states } from "../encryption/report.js";
 import { placeOf } from "../history/entry.js";
-import { learnBlocks, noteArrival, wasBlocked } from "./blocks.js";
+import { learnBlocks, noteArrival, noteRefusal, wasBlocked } from "./blocks.js";
 import { write } from "./drafts.js";
 import { fetchGroup, fetchKeys, outdate } from "./fetching.js";
 import { meet, takeLostIdentities } from "./going-back.js";
@@ -123,7 +123,9 @@ async function open(state, incoming) {
     if (isGroup(to) && noteOf(body) >= 0) return takeWarning(state, incoming);
     if (wasBlocked(state, incoming)) {
         const message = await idOf(incoming);
-        return message ? report(state, incoming, states.lost, message) : undefined;
+        if (!message || kind === "CONTROL") return undefined;
+        noteRefusal(state, incoming);
+        return report(state, incoming, states.lost, message);
     }
     if (!isGroup(to)) noteArrival(state, place);
     if (body[0] !== formats.person && body[0] !== formats.group) return showInstead(state, incoming, "unknown");

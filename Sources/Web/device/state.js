@@ -138,6 +138,7 @@ export const inParts = (items, size) =>
  * @property {{ restoredAtMs: number, generation?: number }[]} [restores] Those of any region that it has followed.
  * @property {number} [changedAtMs] When this device last changed the account, its devices or its groups.
  * @property {Block[]} [blocks] Those of the account, oldest first. One without a length only ends others.
+ * @property {{ user: string, firstSentAtMs: number }[]} [refusedCopies] Those that it has not opened for a block.
  * @property {boolean} [knowsGroups] It has asked which groups the account was in before.
  * @property {number} clockMs How far the nodes' clock is ahead of this one.
  */

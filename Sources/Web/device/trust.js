@@ -1,5 +1,5 @@
 import { toBase64 } from "../encryption/bytes.js";
-import { head, isRecoveryCode } from "../encryption/chain.js";
+import { codeEndedBesides, head, isRecoveryCode } from "../encryption/chain.js";
 
 /**
  * What the screens show about keys. It contains no secret.
@@ -10,6 +10,7 @@ import { head, isRecoveryCode } from "../encryption/chain.js";
  * @property {string} [code] The id of the recovery code.
  * @property {boolean} [isCodeNew] Another device has made it, and the person has not read of that.
  * @property {boolean} [isCodeUnknown] Nothing is saved until the person confirms it.
+ * @property {string} [endedCode] Another device has ended this code, and has made no new one.
  * @property {string[]} newDevices Of these, the ones that the person has not looked at.
  * @property {string[]} verified
  * @property {Map<string, "newIdentity" | "goneBack" | "forked" | "removalUndone" | "chainsDiffer"
@@ -39,7 +40,7 @@ export const noTrust = () => ({
 });
 
 /** @param {import("./state.js").State} state @returns {Trust} */
-export function trustOf({ user, self, contacts, people, groups, drafts, link }) {
+export function trustOf({ user, own, self, contacts, people, groups, drafts, link }) {
     const { verified, held, strangers, unconfirmed } = noTrust();
     for (const { to, only, posted } of drafts.all) if (!only && !posted && link.keyless.has(to)) held.set(to, "noKeys");
     for (const [name, person] of people.entries) {
@@ -57,10 +58,12 @@ export function trustOf({ user, self, contacts, people, groups, drafts, link }) 
         }
         if (group.strangers?.length) strangers.set(name, group.strangers);
     }
-    const listed = [...(contacts.get(user)?.chain.devices.keys() ?? [])].map(String);
+    const chain = contacts.get(user)?.chain;
+    const listed = [...(chain?.devices.keys() ?? [])].map(String);
     const [devices, code] = [listed.filter((id) => !isRecoveryCode(id)), listed.find(isRecoveryCode)];
-    const recovery = code
-        && { code, isCodeNew: self.newDevices.includes(code), isCodeUnknown: self.knownCode !== code };
+    const endedCode = !code && chain && codeEndedBesides(chain, own.device);
+    const recovery = code ? { code, isCodeNew: self.newDevices.includes(code), isCodeUnknown: self.knownCode !== code }
+        : endedCode && { endedCode };
     const newDevices = self.newDevices.filter((device) => devices.includes(device));
     const { standing, clockMs, lostMs, isRestoreNew, lostSinceMs } = self;
     const restore = (lostMs ?? self.restores)

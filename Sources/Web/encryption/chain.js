@@ -49,6 +49,19 @@ export const signerOf = (entry) => new Reader(entry.subarray(105)).u64();
 export const isRemoval = (entry) => entry[32] === 2;
 
 /**
+ * The last recovery code, if none has followed it, and another device has ended it in this one's time.
+ *
+ * @param {Chain} chain
+ * @param {bigint} device
+ */
+export function codeEndedBesides({ entries }, device) {
+    const subjects = entries.map((entry) => new Reader(entry.subarray(33)).u64());
+    const last = subjects.map(isRecoveryCode).lastIndexOf(true);
+    const isSeen = subjects.includes(device) && last > subjects.indexOf(device);
+    return isSeen && isRemoval(entries[last]) && signerOf(entries[last]) !== device ? `${subjects[last]}` : undefined;
+}
+
+/**
  * Returns the longer chain.
  *
  * @param {Chain} chain

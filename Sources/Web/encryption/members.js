@@ -138,7 +138,8 @@ export async function changeMembers(members, { version, added = [], removed = []
     const hashes = new Map(members.hashes).set(version, await membersHash(group, version, isOpen, after));
     hashes.delete(version - versionsMax);
     const leftAt = new Map(members.leftAt);
-    for (const name of removed) if (members.members.includes(name)) leftAt.set(name, version);
+    // The removal of somebody who is no member ends that person's invitations.
+    for (const name of removed) leftAt.set(name, version);
     const returned = members.returned?.filter((name) => after.includes(name));
     return {
         members: { ...members, version, openLink: isOpen, members: after, hashes, leftAt, returned },

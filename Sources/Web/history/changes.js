@@ -23,7 +23,7 @@ import { isBarred } from "./writers.js";
  *     { type: "receipt" | "groupReceipt", receipt: any } | { type: "newcomer", chat: string, tells: boolean } |
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
  *     { type: "doubt", chat: string, atMs: number } | { type: "blocked", chat: string } |
- *     { type: "beyondRepair", chat: string, only?: string[] } |
+ *     { type: "beyondRepair", chat: string } |
  *     { type: "restored", chat: string, lostMs: number[] } | import("../session/readers.js").Answer |
  *     { type: "identityAccepted", chat: string, reader: string } | { type: "notSentAgain", id: number, chat: string } |
  *     { type: "started" } | { type: "keepPlace", place: Place, about?: string } |
@@ -72,7 +72,7 @@ export class Changes {
             case "receipt":
                 await this.own.takeReceipt(update.receipt);
                 return this.marks.takeReceipt(update.receipt);
-            case "beyondRepair": return this.marks.giveUpUndelivered(update.chat, update.only);
+            case "beyondRepair": return this.marks.giveUpUndelivered(update.chat);
             case "identityAccepted": return this.marks.takeNewIdentity(update.chat, update.reader);
             case "groupReceipt": return this.marks.takeGroupReceipt(update.receipt);
             case "report":
@@ -85,7 +85,8 @@ export class Changes {
             case "newcomer": return this.#tellLifetimes(update.chat, update.tells);
             case "restored": {
                 const chat = await this.store.chat(update.chat);
-                chat.lostTimes = [...(chat.lostTimes ?? []), update.lostMs].slice(-restoresMax);
+                const others = chat.lostTimes?.filter((time) => `${time}` !== `${update.lostMs}`) ?? [];
+                chat.lostTimes = [...others, update.lostMs].slice(-restoresMax);
                 return undefined;
             }
             case "read": return this.store.seeElsewhere(update.read);

@@ -25,6 +25,9 @@ const unreadMax = 1000;
 /** How far the nodes' clock may be ahead of a lifetime on this device. */
 const slackMs = 15_000;
 
+/** @param {{ lostTimes?: number[][] }} chat @param {number} atMs */
+const isOfLostTime = ({ lostTimes }, atMs) => lostTimes?.some(([from, to]) => from <= atMs && atMs <= to);
+
 /** The marks during one transaction. */
 export class Marks {
     /** @type {Map<string, Reports>} */
@@ -66,6 +69,11 @@ export class Marks {
             chat.ticking = [...chat.ticking, key].slice(-unreadMax);
         }
         if (entry.loss?.reason === "restored" && !loss && tick === ticks.sent) return;
+        const mayBeRefused = !fate.isInGroup && fate.reports.length === 0 && isOfLostTime(chat, entry.atMs);
+        if (before === ticks.sent && tick > before && mayBeRefused) {
+            await this.#store.put({ ...entry, loss: { reason: "restored", readers: [] } });
+            return;
+        }
         const isAwaited = fate.reports.some(({ state }) => state === states.waiting) || undefined;
         if (tick !== before || isAwaited !== entry.isAwaited || JSON.stringify(loss) !== JSON.stringify(entry.loss)) {
             await this.#store.put({ ...entry, tick, loss, isAwaited });
@@ -178,12 +186,11 @@ export class Marks {
         for (const [id] of ending.slice(0, -reportsMax)) known.delete(id);
     }
 
-    /** @param {string} chat @param {string[]} [only] Stands in for the report that a block drops. */
-    async giveUpUndelivered(chat, only) {
+    /** @param {string} chat Stands in for the report that a block drops. */
+    async giveUpUndelivered(chat) {
         /** @type {Entry[]} */
         const all = await result(this.#entries.index("chat").getAll(IDBKeyRange.bound([chat, 0], [chat, Infinity])));
-        const ids = all.flatMap(({ tick, loss, message }) => (tick === ticks.sent && !loss && message) || [])
-            .filter((id) => only?.includes(id) ?? true);
+        const ids = all.flatMap(({ tick, loss, message }) => (tick === ticks.sent && !loss && message) || []);
         await this.takeReport({ chat, reader: chat, state: states.lost, ids });
     }
 
@@ -273,11 +280,10 @@ export class Marks {
     /** @param {Entry} entry @returns {Promise<import("./fate.js").Fate>} */
     async #fateOf(entry) {
         const { key, chat: name, origin, received, message = "", lifetimeS, endsAtMs, type, atMs, loss } = entry;
-        const placedAtMs = entry.againAtMs ?? atMs;
         const isInGroup = name.startsWith("~");
         const chat = await this.#store.chat(name);
         const receipts = origin ? await this.#receiptsOf(origin[0], origin[1]) : new Map();
-        const isLost = chat.lostTimes?.some(([from, to]) => from <= placedAtMs && placedAtMs <= to);
+        const isLost = isInGroup && isOfLostTime(chat, entry.againAtMs ?? atMs);
         const number = (isInGroup ? received : origin)?.[2] ?? Infinity;
         const isReached = chat.reach?.some(([from, upTo]) => from <= number && number <= upTo) ?? true;
         const n = isLost || !isReached || entry.isFrozen ? Infinity : number;

@@ -30,7 +30,7 @@ import { writersAfter } from "./writers.js";
  * @property {number} [lifetimeId] The latest change of this device.
  * @property {[delivered: number, read: number]} [ticks] How far all members of a group have come.
  * @property {number[][]} [reach] The runs of numbers that all members have: `ticks` also covers what one has lost.
- * @property {number[][]} [lostTimes] Members may lack the messages of these times, which restores have lost.
+ * @property {number[][]} [lostTimes] Readers may lack the messages of these lost times, whatever their receipts say.
  * @property {number[]} [ticking] The own entries of a group whose ticks can still rise.
  * @property {Map<string, number>} [identities] By reader: the last own entry before a new identity became known.
  * @property {import("../session/readers.js").Doubt} [doubt] The nodes must be asked whether the account exists.

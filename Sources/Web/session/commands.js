@@ -320,6 +320,13 @@ export class Commands {
         return answer;
     }
 
+    /** @param {string} group @param {string} user Resolves when this device takes no older invitation of them. */
+    async uninvite(group, user) {
+        const { version } = await this.#list(group, 0);
+        await this.#api.delete(`groups/${group}/invitations/${user}?announce=true`);
+        await this.#connection.until((state) => (groupOf(state, group)?.members.leftAt?.get(user) ?? 0) > version);
+    }
+
     /** @param {string} group */
     async closeLink(group) {
         await this.#api.delete(`groups/${group}/link`);

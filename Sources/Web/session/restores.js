@@ -1,4 +1,4 @@
-import { blocksAt, tellBlocks } from "../device/blocks.js";
+import { tellBlocks } from "../device/blocks.js";
 import { copyLifetimeMs, droppedBeforeMs, formerMembers } from "../device/copies.js";
 import { write } from "../device/drafts.js";
 import { endSessions } from "../device/own-keys.js";
@@ -173,8 +173,7 @@ function choose(state, past, sinceMs) {
         // A receipt speaks for only one device of its reader, and for none of the author or of a former member.
         const hasUncounted = readers.some((user) => hasSeveralDevices(state, user));
         if (isDelivered && !hasUncounted && formerMembers(state, copy).length === 0) continue;
-        // A blocked reader could not report that it has refused the copy.
-        const goes = (isDelivered || !blocksAt(state, to)) && isRepeatable(content, past.lifetimes.get(to));
+        const goes = isRepeatable(content, past.lifetimes.get(to));
         if (goes) copies.unshift({ ...copy, firstAtMs, isDelivered });
         else if (isDelivered && past.isDoubted(storedAtMs) && content.type !== "lifetime") {
             state.updates.push({ type: "notSentAgain", id: copy.id, chat: to });

@@ -1,3 +1,4 @@
+import Foundation
 import RoostClient
 import RoostCore
 import RoostEncryption
@@ -7,6 +8,26 @@ struct EarlierMessagesTests {
     @Test func `the nodes' list begins and ends a block, but backdates none`() {
         let times = BlockTimes().following(["bob"], at: 10).following([], at: 20).following(["bob"], at: 5)
         #expect([9, 10, 19, 20].map { times.contains("bob", at: $0) } == [false, true, true, false])
+    }
+
+    @Test func `a refused copy leaves one gap when a list shows that its block had ended`() throws {
+        struct Sample: Decodable {
+            struct Copy: Codable {
+                let user: String
+                let firstSentAt: UInt64
+            }
+            let terminal: [Copy]
+        }
+        let path = URL(filePath: #filePath).appending(path: "../../../released/records/refused-copies").standardized
+        let copies = try JSONDecoder().decode(Sample.self, from: Data(contentsOf: path)).terminal
+        let history = try TestHistory()
+        try history.run { try $0.setValue(copies, named: "refusedCopies") }
+        let begun = BlockTimes().noting("eve", isBlocked: true, at: copies[0].firstSentAt)
+        let ended = begun.noting("eve", isBlocked: false, at: copies[1].firstSentAt)
+        for (blocks, gaps) in [(begun, 0), (ended, 1), (ended, 1)] {
+            try history.receive(.blocks(blocks), from: "alice", in: "alice")
+            #expect(try history.messages().count { $0.body == .missing(count: 1) } == gaps)
+        }
     }
 
     /// The device was linked in minute 5. Each message is named after its minute.

@@ -4,6 +4,8 @@ import re
 
 import pytest
 
+from harness.http_client import request
+from harness.waiting import wait_for
 from released.samples.browser import Browser
 from released.samples.stage import PASSWORD
 from released.samples.terminal import Terminal
@@ -68,8 +70,8 @@ def test_what_a_block_has_dropped_stays_dropped(people):
     assert "block" not in str(eve.history("ada") + eve.history("mira"))
 
 
-@pytest.mark.parametrize("comes_back", [False, True])
-def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_dropped_message(people, comes_back):
+@pytest.mark.parametrize("block", ["lasts", "comes back", "ends before the receipt"])
+def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_dropped_message(people, block):
     service, ada, eve, mira = people
     home = "document.querySelector('.app').home"
     for author in eve, mira:
@@ -78,7 +80,7 @@ def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_dropped_message(peop
     eve.enter("/block ada")
     mira.page.evaluate(f"{home}.setBlocked('ada', true)")
     service.operate("backup", service.folder / "backup", "--pace", 100)
-    if comes_back:
+    if block == "comes back":
         eve.enter("/unblock ada")
         mira.page.evaluate(f"{home}.setBlocked('ada', false)")
     ada.enter("/block eve")
@@ -93,15 +95,67 @@ def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_dropped_message(peop
 
     write("Dropped")
     restore(service)
-    if comes_back:
+    if block == "comes back":
         eve.see("your block of ada")
         mira.find(".event", "Your block of").wait_for()
     write("Later")
+    if block == "ends before the receipt":
+        eve.leave()
+        mira.leave()
     ada = Terminal(service, "ada")
     for author in eve, mira:
         ada.has(author.user, "Later")
+    if block == "ends before the receipt":
+        for author in eve, mira:
+            login = request("POST", f"{service.nodes[0].url}/v1/sessions", {"name": author.user, "password": PASSWORD})
+            token = login.json()["token"]
+            assert request("DELETE", f"{service.nodes[0].url}/v1/blocks/ada", token=token).status == 204
+        eve = Terminal(service, "eve")
+        mira.open()
+        mira.to("ada")
     eve.has("ada", "Later", "✓✓")
     mira.find(".mine", "Later").get_by_label(re.compile("Delivered|Read")).wait_for()
-    eve.has("ada", "Dropped", "not delivered")
+    eve.has("ada", "Dropped", "may have lost it")
     mira.has("ada", "Dropped", "Not delivered")
     assert "Dropped" not in ada.printed()
+
+
+@pytest.mark.parametrize("has_page", [False, True])
+def test_a_device_that_has_missed_an_unblock_shows_the_gap(people, has_page):
+    service, ada, eve, mira = people
+    name = "mira" if has_page else "ada"
+    laptop = Terminal(service, f"{name}-laptop", "--password", PASSWORD, "--node", service.nodes[0].url)
+    code = laptop.see("/add-device (.*)")[1]
+    if has_page:
+        mira.page.evaluate("(code) => document.querySelector('.app').home.client.addDevice(code)", code)
+    else:
+        ada.enter(f"/add-device {code}")
+    laptop.see("this device is linked")
+    away = mira if has_page else ada
+    eve.write(name, "Hello")
+    for reader in away, laptop:
+        reader.has("eve", "Hello")
+    service.operate("backup", service.folder / "backup", "--pace", 100)
+    laptop.enter("/block eve")
+    eve.write(name, "Dropped")
+    eve.has(name, "Dropped", "✓")
+    wait_for("the line of the block", lambda: "block" in str(away.history("eve")))
+    away.leave()
+    laptop.enter("/unblock eve")
+    laptop.leave()
+    eve.write(name, "Allowed")
+    eve.has(name, "Allowed", "✓")
+
+    restore(service)
+    if has_page:
+        mira.open()
+    else:
+        away = Terminal(service, "ada")
+    eve.has(name, "Allowed", "could not")
+    laptop = Terminal(service, f"{name}-laptop")
+    laptop.has("eve", "Allowed")
+    eve.has(name, "Allowed", "✓✓")
+    gap = "1 message was lost" if has_page else "a message is missing"
+    wait_for("the gap", lambda: gap in str(away.history("eve")))
+    assert "Dropped" not in str(away.history("eve") + laptop.history("eve"))
+    assert "missing" not in str(laptop.history("eve"))

@@ -364,6 +364,15 @@ def test_the_logout_of_a_person_ends_all_logins_and_the_password_once(site, prov
     assert site.log_out(logout) == 200 and site.work(terminal) == [True]
 
 
+def test_the_logout_of_a_person_ends_an_earlier_reset_link(site):
+    site.join("hoarder")
+    code = json.loads(site.roost("user", "reset-password", "hoarder", "--json"))["code"]
+    assert site.call("password-reset", {"code": code}) == {"user": "hoarder"}
+    assert site.log_out(sub="hoarder") == 200
+    refused(site.call("password-reset", {"code": code, "password": PASSWORD, "session": True}), "BAD_RESET_LINK")
+    assert site.work(site.use_link("reset-password", "hoarder")) == [True]
+
+
 def test_a_new_password_escapes_the_provider_only_where_passwords_admit(site):
     def leave(name):
         for _ in range(2):

@@ -2,6 +2,7 @@
 
 from ..model import NAMES, Group
 from ..step import Step
+from .restoring import require
 
 
 def is_led(model, group):
@@ -84,6 +85,24 @@ class RemoveMember(Step):
 
     def note(self, model):
         model.groups[self.group].unseat(model.holder(self.name))
+
+
+class Uninvite(AddMember):
+    """The person wants to be asked first. The admin withdraws the invitation before the answer."""
+
+    def perform(self, world):
+        require(world, "user", "take-back")
+        home, address = world.home(self.name), world.address(self.group)
+        with world.session(self.name) as token:
+            world.route(home, "PATCH /v1/me", {"privacy": {"groups": "nobody"}}, token).ok()
+            as_admin(world, self.group, f"/add {self.name}", f"invited: {self.name}")
+            as_admin(world, self.group, f"/uninvite {self.name}", "has no invitation")
+            answer = world.route(home, f"PUT /v1/requests/{address}", {}, token)
+            world.expect(answer.status == 404, "an ended invitation stays ended", f"{self.name} gets {answer.status}")
+            world.route(home, "PATCH /v1/me", {"privacy": {"groups": "everyone"}}, token).ok()
+
+    def note(self, model):
+        pass
 
 
 class LeaveGroup(RemoveMember):

@@ -73,3 +73,4 @@ class StealSignOn(StealPassword):
         token = world.route(home, "POST /v1/sessions", {"name": self.name, "password": proof}).ok().json()["token"]
         body = {"password": proof, "newPassword": STOLEN, "removeDevices": True}
         world.route(home, "PUT /v1/me/password", body, token).ok()
+        return token

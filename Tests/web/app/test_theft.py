@@ -232,6 +232,35 @@ def test_only_the_code_confirms_a_code_and_it_leads_back_from_the_login(world):
     renew_code(new, "Replace the code")
 
 
+def test_a_browser_hears_that_another_one_has_ended_the_code(world):
+    mira, ended = world.person("mira"), "Another device has ended your recovery code"
+    make_code(mira)
+    phone = link(world, mira)
+    mira.see_no("dialog")
+    mira.go("")
+    phone.go("settings/recovery")
+    phone.push("Turn recovery off")
+    confirm(phone, PASSWORD)
+    mira.see(".card", ended)
+    same(act(phone, "return home.watch.isCodeEnded"), False)
+    mira.find(".card", ended).get_by_text("That was me").click()
+    mira.see_no(".card", ended)
+
+
+def test_an_admin_withdraws_an_invitation(world):
+    mira, jonas = world.pair()
+    jonas.api("PATCH", "me", {"privacy": {"groups": "nobody"}})
+    group = mira.make_group("Hens", jonas)
+    same(len(jonas.api("GET", "requests")["invitations"]), 1)
+    mira.go(f"chat/{group}/details")
+    mira.push("Withdraw an invitation")
+    mira.page.fill("#field-0", jonas.name)
+    mira.press("Enter")
+    mira.see_no("dialog")
+    mira.see(".event", "removed")
+    same(jonas.api("GET", "requests")["invitations"], [])
+
+
 def test_an_absent_browser_hears_at_its_return(world):
     """The stored mark is not that of the present password."""
     mira = world.person("mira")

@@ -87,6 +87,19 @@ scenario("an invitation from before a device's first list needs the confirmation
     await tell(bob, group, "after", alice, carol);
 });
 
+scenario("a withdrawn invitation ends on the server and for the members, and a new one works", async () => {
+    const [alice, bob, carol] = await signUp("alice", "bob", "carol");
+    await carol.api.patch("me", { privacy: { groups: "nobody" } });
+    const group = await create(alice, bob, carol);
+    await alice.commands.uninvite(group, carol.name);
+    await fails("UNKNOWN_REQUEST", carol.commands.acceptRequest(group));
+    await until("bob knows", () => bob.device.state.groups.get(group)?.members.leftAt?.has(carol.name));
+    await alice.commands.addMembers(group, [carol.name]);
+    await carol.commands.acceptRequest(group);
+    await tell(bob, group, "welcome", alice, carol);
+    await fails("ALREADY_IN_GROUP", alice.commands.uninvite(group, carol.name));
+});
+
 scenario("somebody whom no member has signed into a group gets no key", async () => {
     const [alice, bob, eve] = await signUp("alice", "bob", "eve");
     const group = await create(alice, bob);

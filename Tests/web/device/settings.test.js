@@ -1,7 +1,7 @@
 // A device goes on with the sample of its settings.
 
 import { readFileSync } from "node:fs";
-import { followBlocks, wasBlocked } from "../../../Sources/Web/device/blocks.js";
+import { followBlocks, learnBlocks, wasBlocked } from "../../../Sources/Web/device/blocks.js";
 import { incomingOf } from "../../../Sources/Web/device/receiving.js";
 import { withNote } from "../../../Sources/Web/encryption/body.js";
 import { followRestore } from "../../../Sources/Web/session/restores.js";
@@ -35,6 +35,19 @@ scenario("settings: those of a restore and a block open", async () => {
     const time = { backupAtMs: sample.changedAtMs + 1, restoredAtMs: sample.changedAtMs + 2, generation: 2 };
     await mira.connection.ask((device) => followRestore(device, history, time, true));
     same([state.self.isRestoreNew, state.self.restores?.slice(0, -1)], [false, sample.restores]);
+});
+
+scenario("settings: a refused copy leaves one gap when a list shows that its block had ended", async () => {
+    const { refusedCopies } = JSON.parse(`${readFileSync("Tests/released/records/refused-copies")}`).browser;
+    const [mira] = await signUp("mira");
+    const { state } = mira.device;
+    state.changeSelf({ refusedCopies });
+    const [{ user, firstSentAtMs: startMs }, { firstSentAtMs: endMs }] = refusedCopies;
+    const gaps = [{ startMs }, { startMs: endMs, endMs }, { startMs: endMs, endMs }].map((block) => {
+        learnBlocks(state, [{ user, ...block }]);
+        return state.updates.splice(0).flatMap((/** @type {any} */ { message }) => message?.content.event ?? []);
+    });
+    same(gaps, [[], [{ event: "lost", count: 1 }], []]);
 });
 
 scenario("settings: a device goes on with the recovery code for which release 0.7 has saved", async () => {

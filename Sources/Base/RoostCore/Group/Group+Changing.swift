@@ -10,6 +10,9 @@ extension Group {
         case add([Address])
         /// Remove members.
         case remove([Address])
+        /// Tell the members that somebody's invitations have ended. Its event is that of a removal, after which clients
+        /// take no older invitation.
+        case uninvite(Address)
         /// Leave the group.
         case leave
         /// Make a member an admin.
@@ -130,6 +133,11 @@ extension Group {
             guard Group.areUsers(users, atMost: Limits.groupMembersAtOnce) else { throw .badRequest }
             for user in users { try end(user) }
             (event.kind, event.members) = (.removed, users)
+        case .uninvite(let user):
+            try checkAdmin(author)
+            guard user.kind == .user else { throw .badRequest }
+            guard !contains(user) else { throw .alreadyIn }
+            (event.kind, event.members) = (.removed, [user])
         case .leave:
             try end(author)
             event.kind = .left

@@ -1,18 +1,23 @@
 /// A change of the account that this device has not made. If the person has not made it either, a thief has.
 public struct AccountWarning: Codable, Hashable, Sendable, CustomStringConvertible {
-    /// The device that has logged in without being linked; `nil` for a new password.
+    /// The device that has logged in without being linked; `nil` for another change.
     public let device: RoostClient.Device.ID?
     /// Tells one new password from the next.
     let passwordMark: String?
+    /// The recovery code that another device has ended without making a new one.
+    public internal(set) var endedCode: RoostClient.Device.ID?
 
     /// An English sentence for the person.
     public var description: String {
-        device.map { "device \($0) has logged in to your account, and is not linked" }
-            ?? "your password was changed, and not on this device"
+        if let device { return "device \(device) has logged in to your account, and is not linked" }
+        return endedCode == nil
+            ? "your password was changed, and not on this device"
+            : "another device has ended your recovery code: no backup is saved, and the last ones go after 14 days"
     }
 }
 
-/// New passwords and new logins. A loop begins with the warnings that are not dismissed, and ends with the client.
+/// New passwords, new logins and the end of the recovery code. A loop begins with the warnings that are not dismissed,
+/// and ends with the client.
 ///
 /// ```swift
 /// let warnings = AccountWarnings(of: client)

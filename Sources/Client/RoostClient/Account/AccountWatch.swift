@@ -70,11 +70,14 @@ struct AccountWatch {
         try await client.wait(to: "set the password") { client.network.watch.ownChanges == 0 }
         guard !Task.isCancelled else { throw .cancelled }
         try change(of: client) { $0.take(answer) }
+        guard client.state == .ready, let device = client.login.device else { return }
+        let chain: DeviceChain = try client.ownChain()
         // A thief's device would not announce what it has added to the chain.
-        guard client.state == .ready, let linked = answer.linked, case let chain = try client.ownChain(),
-            Set(linked) != Set(chain.devices.map { String($0.id) })
-        else { return }
-        try await client.refreshKeys(of: chain.user)
+        if let linked = answer.linked, Set(linked) != Set(chain.devices.map { String($0.id) }) {
+            try await client.refreshKeys(of: chain.user)
+        }
+        let code: UInt64? = try client.ownChain().code(endedBesides: device)?.rawValue
+        try change(of: client) { $0.take(endedCode: code) }
     }
 
     /// Gives this connection's first question up to two seconds, because the program may exit next.

@@ -20,6 +20,7 @@ struct KnownLogins: Codable, Equatable, Sendable {
     private var passwordMark: String?
     private var ownMarks: [String] = []
     private var logins: [String] = []
+    private var endedCode: UInt64?
 
     init(device: UInt64?) { self.device = device }
 
@@ -29,7 +30,8 @@ struct KnownLogins: Codable, Equatable, Sendable {
         let present: [String] = answer.devices.map(\.device)
         defer { (passwordMark, logins) = (mark, present) }
         guard let passwordMark else { return }
-        var password: [AccountWarning] = warnings.filter { $0.device == nil }
+        var password: [AccountWarning] = warnings.filter { $0.passwordMark != nil }
+        let code: [AccountWarning] = warnings.filter { $0.endedCode != nil }
         if mark != passwordMark, !ownMarks.contains(mark) { password = [.init(device: nil, passwordMark: mark)] }
         // A restore may bring an earlier password back.
         ownMarks.removeFirst(ownMarks.firstIndex(of: mark) ?? 0)
@@ -37,13 +39,21 @@ struct KnownLogins: Codable, Equatable, Sendable {
         // A linked device has its own notice.
         let unlinked: [UInt64] = (warnings.compactMap(\.device) + added).filter { !linked.contains(String($0)) }
         warnings = unlinked.suffix(KnownLogins.loginWarningsMax).map { AccountWarning(device: $0, passwordMark: nil) }
-        warnings += password
+        warnings += password + code
+    }
+
+    /// A new code has a notice of its own, which replaces this warning.
+    mutating func take(endedCode code: UInt64?) {
+        guard code != endedCode else { return }
+        endedCode = code
+        warnings.removeAll { $0.endedCode != nil }
+        if let code { warnings.append(AccountWarning(device: nil, passwordMark: nil, endedCode: code)) }
     }
 
     mutating func noteOwnPassword(_ mark: String) {
         ownMarks = Array((ownMarks + [mark]).suffix(KnownLogins.ownMarksMax))
         // It would read as if this password had been changed too.
-        warnings.removeAll { $0.device == nil }
+        warnings.removeAll { $0.passwordMark != nil }
     }
 
     mutating func dismiss(_ warning: AccountWarning) { warnings.removeAll { $0 == warning } }

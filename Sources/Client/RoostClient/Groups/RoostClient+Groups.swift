@@ -5,24 +5,6 @@ import RoostDevice
 import RoostEncryption
 
 extension RoostClient {
-    struct GroupAnswer: Decodable {
-        struct Member: Decodable {
-            let user: String
-            let admin: Bool
-            let since: String
-        }
-        let group: String
-        let version: String
-        let name: String
-        let avatar: String
-        let hasLink: Bool
-        let members: [Member]
-        let invited: [String]?
-        /// `nil` if the answer has no settings.
-        let description: String?
-        let writers: Writers?
-    }
-
     /// The number of people that one request can add.
     private static let addedMax = 32
 
@@ -100,6 +82,14 @@ extension RoostClient {
         let name = try RoostClient.userName(user)
         try await request(.DELETE, "\(try path(group))/members/\(name)")
         try await waitForList(of: group) { !$0.members.contains(name) }
+    }
+
+    /// Ends a person's invitations to a group. The members see a removal, and accept none of them afterwards.
+    public func uninvite(_ user: String, from group: String) async throws(Failure) {
+        let (name, address): (UserName, Address) = (try RoostClient.userName(user), try RoostClient.groupAddress(group))
+        let version: UInt32 = machine?.encryption.keys.members(of: address)?.version ?? 0
+        try await request(.DELETE, "\(try path(group))/invitations/\(name)?announce=true")
+        try await waitForList(of: group) { $0.departure(of: name) > version }
     }
 
     /// Leaves a group. Its history stays.

@@ -29,6 +29,12 @@ extension History {
         if fate.isAccountDeleted, shown == nil, fate.receipts == .sent { fate.dropped = [row["conversation"]] }
         let mark = fate.mark(after: shown ?? .sent)
         if mark == .tick(.sent), let loss = row["loss"] as Data?, try loss == Resends.storedLoss { return }
+        if case .tick(let tick) = mark, tick != .sent, shown == nil, !fate.isInGroup, fate.reports.isEmpty,
+            let time = try PastBlocks(self).unreportedTime(of: row["conversation"], around: row["time"])
+        {
+            if let hash = MessageID(column: row["hash"]) { try Resends(self).mark(hash, within: time) }
+            return
+        }
         guard try show(mark, on: id) else { return }
         if case .lost(.dropped, _) = mark, !fate.isInGroup {
             try DeletedReaders(self).doubt(row["conversation"], at: row["time"])

@@ -29,20 +29,24 @@ struct PastBlocks {
     }
 
     func note(_ user: String, isBlocked: Bool) throws {
-        try add(times().noting(user, isBlocked: isBlocked, at: UInt64(clamping: history.nodeTime)))
+        try save(times().noting(user, isBlocked: isBlocked, at: UInt64(clamping: history.nodeTime)))
         try tellOwnDevices()
     }
 
     /// Takes the blocks of other devices and programs. A new one has dropped what waited for this device.
-    func learn(_ more: BlockTimes) throws {
-        let (known, linkedAt): (BlockTimes, Int64) = (try times(), try EarlierMessages(history).start() ?? 0)
+    func learn(_ more: BlockTimes) throws { try learn(more, after: try times()) }
+
+    private func learn(_ more: BlockTimes, after known: BlockTimes) throws {
+        let linkedAt: Int64 = try EarlierMessages(history).start() ?? 0
         for block in more.entries where block.end != block.start && block.start > linkedAt {
             // Devices may date the same block differently.
             let starts: [UInt64] = known.entries.map(\.start).filter { $0 > block.start } + [block.start]
             if starts.contains(where: { known.contains(block.user, at: $0) }) { continue }
             try history.warn(.blocked, in: block.user)
         }
-        try add(more)
+        let all: BlockTimes = BlockTimes(known.entries + more.entries)
+        try save(all)
+        try RefusedCopies(history).showGaps(outside: all)
     }
 
     /// Takes the nodes' list of a time. The first one shows no line: its blocks may be years old.
@@ -50,16 +54,14 @@ struct PastBlocks {
         let known: BlockTimes = try times()
         let next: BlockTimes = known.following(blocked, at: time)
         if try history.value([BlockTimes.Entry].self, named: PastBlocks.name) == nil {
-            try add(next)
+            try save(next)
         } else if next != known {
-            try learn(next)
+            try learn(next, after: known)
         }
         return next
     }
 
-    private func add(_ more: BlockTimes) throws {
-        try history.setValue(BlockTimes(times().entries + more.entries).entries, named: PastBlocks.name)
-    }
+    private func save(_ times: BlockTimes) throws { try history.setValue(times.entries, named: PastBlocks.name) }
 
     /// A block that the backups lack may have begun as soon as the last one was saved.
     func recover(from contents: [Content], savedAt: UInt64, blocked: Set<String>) throws -> BlockTimes {
@@ -68,8 +70,8 @@ struct PastBlocks {
         for user in blocked.sorted() where !saved.contains(user, at: UInt64.max) {
             saved = saved.noting(user, isBlocked: true, at: savedAt)
         }
-        try add(saved)
-        try add(times().following(blocked, at: UInt64(clamping: history.nodeTime)))
+        try save(BlockTimes(times().entries + saved.entries))
+        try save(times().following(blocked, at: UInt64(clamping: history.nodeTime)))
         return try times()
     }
 
@@ -78,11 +80,17 @@ struct PastBlocks {
         if !times.entries.isEmpty { try history.write(.blocks(times), to: history.user) }
     }
 
+    /// The lost time of a message, if a later block may have dropped the report that its reader refused the copy.
+    func unreportedTime(of reader: String, around time: Int64) throws -> ClosedRange<Int64>? {
+        try Restores(history).doubted.first {
+            try $0.contains(time) && times().contains(reader, since: UInt64(clamping: $0.upperBound))
+        }
+    }
+
     /// Stands in for the report that a block drops.
-    func giveUpUndelivered(to reader: String, only ids: [MessageID]?) throws {
+    func giveUpUndelivered(to reader: String) throws {
         let sql: String = "SELECT hash FROM message WHERE conversation = ? AND status = ? AND hash IS NOT NULL"
         let hashes: [Data] = try history.rows(sql, [reader, Resends.sent]).map { $0[0] }
-        let lost: [MessageID] = hashes.compactMap { MessageID(Array($0)) }.filter { ids?.contains($0) ?? true }
-        try history.receive(Report(.lost, lost), by: reader, in: reader)
+        try history.receive(Report(.lost, hashes.compactMap { MessageID(Array($0)) }), by: reader, in: reader)
     }
 }

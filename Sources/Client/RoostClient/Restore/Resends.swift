@@ -47,7 +47,6 @@ package struct Resends {
         var choice: Choice = Choice()
         // A change has no tick. It has arrived if a later message has.
         var reached: Set<Address> = []
-        let blocks: BlockTimes = try PastBlocks(history).times()
         for message in kept.reversed() where !message.content.isControl {
             let row: Row? = try row(message.id)
             var status: Message.Status? = row.flatMap { Message.Status(rawValue: $0["status"] ?? -1) }
@@ -60,9 +59,7 @@ package struct Resends {
             let time: Int64 = Int64(remote: message.storedAt)
             guard time >= doubted.lowerBound - Resends.slack, !isDelivered || message.hasUncountedReaders
             else { continue }
-            // A blocked reader could not report that it has refused the copy.
-            let mayGetFalseTick: Bool = !isDelivered && blocks.contains(message.to.text, at: .max)
-            let isRepeatable: Bool = try !mayGetFalseTick && isRepeatable(message)
+            let isRepeatable: Bool = try isRepeatable(message)
             if isRepeatable {
                 let firstTime: Int64 = row?["time"] ?? time
                 choice.messages.insert(message.id)

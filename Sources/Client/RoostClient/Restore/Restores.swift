@@ -42,6 +42,9 @@ package struct Restores {
 
     private var known: [Known] { get throws { try history.value([Known].self, named: Restores.knownName) ?? [] } }
 
+    /// The times whose messages this device has sent again or marked.
+    var doubted: [ClosedRange<Int64>] { get throws { try known.compactMap(\.doubted) } }
+
     func hasOne(after time: Int64) throws -> Bool { try known.contains { $0.end > time } }
 
     /// Whether a request changes the account, its devices or its groups at the person's wish.
@@ -88,7 +91,7 @@ package struct Restores {
     /// Call it when the account's devices have changed, and when their messages have come.
     func markOrphans(_ machine: DeviceMachine?) throws {
         guard let session = machine?.encryption, session.isListed else { return }
-        let times: [ClosedRange<Int64>] = try known.compactMap(\.doubted)
+        let times: [ClosedRange<Int64>] = try doubted
         let listed: [DeviceID] = session.keys.ownChain.devices.map(\.id)
         for time in times { try Resends(history).markOrphans(within: time, listed: listed) }
         // This device may never have fetched the reader's chain.
@@ -103,7 +106,7 @@ package struct Restores {
 
     /// The machine has given up sending a message again.
     package func giveUp(_ hash: MessageID, in conversation: String) throws {
-        for time in try known.compactMap(\.doubted) { try Resends(history).mark(hash, within: time) }
+        for time in try doubted { try Resends(history).mark(hash, within: time) }
         try Resends(history).warn(of: hash, in: conversation)
     }
 

@@ -17,7 +17,8 @@ extension RoostClient {
         case .refused(let draft, _, let text): try history.refused(draft, reason: text)
         case .notSentAgain(let hash, let to): try Restores(history).giveUp(hash, in: to.text)
         case .unplaced(let hash): try Resends(history).unplace(hash)
-        case .beyondRepair(let reader, let ids): try PastBlocks(history).giveUpUndelivered(to: reader.text, only: ids)
+        case .beyondRepair(let reader): try PastBlocks(history).giveUpUndelivered(to: reader.text)
+        case .refusedCopy(let author, let time): try RefusedCopies(history).add(from: author.text, firstSentAt: time)
         case .identityAccepted(let other, let groups):
             for group in groups { try history.endRepairs(for: other.text, in: group.text) }
         case .echo(let hash, let place):

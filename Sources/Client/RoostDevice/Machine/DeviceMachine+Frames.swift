@@ -42,9 +42,6 @@ extension DeviceMachine {
             if let user = receipt.reader.user, blockedTimes.contains(user.text, at: .max) {
                 guard reports.uncheckedReceipts.count < ReportState.earlyReceiptsMax else { return }
                 reports.uncheckedReceipts.append(receipt)
-                if case let copies = encryption.refusableMessages(of: user), !copies.isEmpty {
-                    step.history.append(.beyondRepair(user, only: copies))
-                }
                 return refreshKeys(of: user)
             }
             step.history.append(.receipt(receipt))
@@ -179,10 +176,16 @@ extension DeviceMachine {
         } else if incoming.isControl, let report = Report(body: incoming.body) {
             take(report, from: incoming.place)
         } else if blockedTimes.refuses(incoming) {
-            if !incoming.isControl, let id = incoming.id { report(id, at: incoming.place, as: .lost) }
+            refuse(incoming)
         } else {
             perform(encryption.receive(incoming, now: wall, random: &random))
         }
+    }
+
+    private mutating func refuse(_ incoming: Incoming) {
+        guard !incoming.isControl, let id = incoming.id, let time = NoteSlot.time(in: incoming.body) else { return }
+        step.history.append(.refusedCopy(from: incoming.place.from, firstSentAt: time))
+        report(id, at: incoming.place, as: .lost)
     }
 
     private mutating func takeEvent(_ message: ServerFrame.Message) {

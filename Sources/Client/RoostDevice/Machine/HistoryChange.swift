@@ -15,9 +15,11 @@ public enum HistoryChange: Equatable, Sendable {
     case notSentAgain(MessageID, Address)
     /// A message that is sent again has not taken its new place, so receipts for that place do not count.
     case unplaced(MessageID)
-    /// A blocked person can neither report nor ask for the messages with one tick. They have lost their devices, or
-    /// may have refused `only` these.
-    case beyondRepair(UserName, only: [MessageID]? = nil)
+    /// A blocked person has lost their devices, and can neither report nor ask for the messages with one tick.
+    case beyondRepair(UserName)
+    /// A message has come again after a restore, from the time of a block. Show nothing, unless another device tells
+    /// that the block had ended by then.
+    case refusedCopy(from: UserName, firstSentAt: WallTime)
     /// The person has agreed to an identity that these groups have left out so far.
     case identityAccepted(UserName, groups: [Address])
     /// A message of this device has come back, from a group or as a note to oneself. This can precede `sent`.

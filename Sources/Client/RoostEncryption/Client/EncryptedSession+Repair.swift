@@ -52,9 +52,6 @@ extension EncryptedSession {
     /// The messages that can be sent again, oldest first.
     public var keptMessages: [KeptMessage] { copies.messages(keys) }
 
-    /// The messages that have gone again, and that this reader refuses if a block had dropped them.
-    public func refusableMessages(of reader: UserName) -> [MessageID] { copies.noted(to: Address(reader)) }
-
     /// What ``keptMessages`` lacks.
     public var missingCopies: MissingCopies { copies.missing }
 

@@ -236,10 +236,6 @@ struct SentCopies: Equatable, Sendable {
         return result
     }
 
-    func noted(to chat: Address) -> [MessageID] {
-        all.filter { $0.to == chat && $0.source?.notedAt != nil }.map(\.message)
-    }
-
     /// Two ticks show that no block has dropped a text or a file. A change only borrows those of a later message.
     mutating func setNotes(for turns: [SecondTurn]) {
         let isDelivered: [MessageID: Bool] = turns.flatMap(\.messages).reduce(into: [:]) { $0[$1.id] = $1.isDelivered }

@@ -43,4 +43,9 @@ public struct BlockTimes: Equatable, Sendable {
     public func contains(_ user: String, at time: UInt64) -> Bool {
         entries.last { $0.user == user && $0.start <= time }.map { $0.end.map { time < $0 } ?? true } ?? false
     }
+
+    /// Whether a person was blocked at a time, or at any later one.
+    public func contains(_ user: String, since time: UInt64) -> Bool {
+        ([time] + entries.map(\.start).filter { $0 > time }).contains { contains(user, at: $0) }
+    }
 }

@@ -10,6 +10,14 @@ extension DeviceChain {
         return DeviceParty(user: user, device: code.id, keys: keys)
     }
 
+    /// The last recovery code, if none has followed it, and another device has ended it in this one's time.
+    public func code(endedBesides device: DeviceID) -> DeviceID? {
+        guard recoveryCode == nil, let code = removed.last(where: \.id.isRecoveryCode)?.id,
+            let end = index(removing: code), end > index(adding: device) ?? .max
+        else { return nil }
+        return DeviceChain.signer(of: entries[end]) == device ? nil : code
+    }
+
     /// The next entries, which remove some devices and then add one, unless it is listed.
     public func entries(
         removing devices: [DeviceID], adding party: DeviceParty, by own: OwnDevice

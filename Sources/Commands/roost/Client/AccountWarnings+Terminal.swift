@@ -4,8 +4,8 @@ extension AccountWarning {
     /// The warning, and what to do.
     var lines: [String] {
         let removal: String = device.map { "/remove-device \($0)" } ?? "/devices, and /remove-device for each stranger"
-        return [
-            description,
+        let rescue: String = "to keep the chats of lost devices: roost recovery take-over, with that code"
+        return [description] + (endedCode == nil ? [] : [rescue]) + [
             "if that was not you: quit, and set a new password with roost recovery password",
             "then in roost chat: \(removal). Last: roost recovery new",
             "if a step is refused, ask the operators at once to take your account back",

@@ -75,7 +75,7 @@ enum RegisterKind: UInt8 {
         let edits: [Group.Edit] = [
             .rename("hens"), .add([other]), .promote(other), .demote(other), .handOver(to: other), .remove([other]),
             .makeLink(hash: SHA256.hash([])), .join(hash: SHA256.hash([])), .revokeLink, .setAvatar("a"), .leave,
-            .dissolve,
+            .dissolve, .uninvite(other),
         ]
         return edits.enumerated().map { place, edit in
             .group(.edit(edit, by: author, id: UInt64(1000 + place), at: 1))

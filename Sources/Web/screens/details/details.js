@@ -176,6 +176,13 @@ export class Details extends Pane {
             save: ([text]) => this.#change(() =>
                 naming(home.api, readNames(text), (names) => home.client.addMembers(name, names))),
         });
+        const uninvite = () => fillIn({
+            title: t("Withdraw an invitation"), fields: [{ label: t("User name") }],
+            hint: t("The members see that this person was removed."), deed: t("Withdraw"),
+            save: ([text]) => this.#change(() => naming(home.api, readNames(text), async (names) => {
+                for (const user of names) await home.client.uninvite(name, user);
+            })),
+        });
         return [
             this.#hero(tCount(members.length, "{count} member", "{count} members"),
                 isAdmin && make("button", { class: "text-btn small", type: "button", click: rename }, t("Rename")),
@@ -187,6 +194,7 @@ export class Details extends Pane {
                     class: "row", type: "button", id: `member-${user}`, click: () => this.#manage(user, admin, isAdmin),
                 }, person(home, user, strangers.includes(user) && t("Not added by a member: reads nothing")),
                 admin && make("span", { class: "val" }, t("Admin")))),
+                isAdmin && action({ symbol: "close", text: t("Withdraw an invitation"), act: uninvite }),
             ]),
             isAdmin && this.#invitation(hasLink),
             ...this.#common(),

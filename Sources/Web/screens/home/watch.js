@@ -11,6 +11,7 @@ const newLoginsMax = 16;
  * @property {string} [mark] Of the password that the person knows of.
  * @property {string[]} [logins] The devices of the last answer.
  * @property {string[]} [newLogins] Not linked, and not looked at. A logout removes none: a thief could hide that way.
+ * @property {string} [endedCode] The recovery code of whose end the person has read.
  * @property {number} [loginAtMs] When the latest login was found.
  */
 
@@ -50,6 +51,10 @@ export class Watch {
 
     get isPasswordNew() {
         return !["", this.known.mark, stored("password").mark].includes(this.mark);
+    }
+
+    get isCodeEnded() {
+        return ![undefined, this.known.endedCode].includes(this.#home.client.trust.endedCode);
     }
 
     plan() {

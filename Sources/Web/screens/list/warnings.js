@@ -19,7 +19,7 @@ const theft = [t("Somebody else has my account"), toGuide];
 function* signsOfTheft(home) {
     const { client, watch } = home;
     const { mark, known: { newLogins = [] } } = watch;
-    const { code, isCodeNew, isCodeUnknown, newDevices } = client.trust;
+    const { code, isCodeNew, isCodeUnknown, endedCode, newDevices } = client.trust;
     if (watch.isPasswordNew) {
         yield {
             key: t("Your password was changed"), about: mark,
@@ -38,6 +38,13 @@ function* signsOfTheft(home) {
             key: t("A new device has logged in"), about: newLogins,
             text: t("It cannot read your chats. If it was not you, somebody else can log in as you."),
             yes: [t("Devices"), toDevices], no: [t("That was me"), () => watch.knowLogins(newLogins)], other: theft,
+        };
+    }
+    if (watch.isCodeEnded) {
+        yield {
+            key: t("Another device has ended your recovery code"), about: endedCode,
+            text: t("Your chats are no longer saved. The last backups go 14 days after that."),
+            yes: recovery, no: [t("That was me"), () => watch.know({ endedCode })], other: theft,
         };
     }
     if (isCodeNew || isCodeUnknown) {

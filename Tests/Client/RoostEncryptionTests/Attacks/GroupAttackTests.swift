@@ -42,6 +42,17 @@ import Testing
     }
 
     @Test(arguments: [true, false])
+    func `a withdrawn invitation lets nobody in, but a new one does`(isRenewed: Bool) throws {
+        var invitation = try server.signature(of: alice, adding: mallory, isInvitation: true)
+        try server.edit(.uninvite(Address(mallory.user)), by: alice)
+        if isRenewed { invitation = try server.signature(of: alice, adding: mallory, isInvitation: true) }
+        try server.edit(addMallory, by: alice, invitation)
+        try tellSecret(by: bob)
+        #expect(bob.wasTold(.strangers(group, [mallory.user])) != isRenewed)
+        #expect(mallory.shown.contains(secret) == isRenewed)
+    }
+
+    @Test(arguments: [true, false])
     func `a later member believes an old invitation only if an earlier one does`(wasUsed: Bool) throws {
         let invitation = try server.signature(of: alice, adding: mallory, isInvitation: true)
         if wasUsed { try server.edit(addMallory, by: alice, invitation) }

@@ -34,6 +34,10 @@ extension SlashCommand {
                 try await chat.client.remove(arguments.name(), from: chat.currentGroup())
                 chat.note("\(try arguments.name()) was removed")
             },
+            SlashCommand("/uninvite NAME", "withdraw an invitation to this group") { chat, arguments in
+                try await chat.client.uninvite(arguments.name(), from: chat.currentGroup())
+                chat.note("\(try arguments.name()) has no invitation now")
+            },
             SlashCommand("/admin NAME", "make a member an admin") { chat, arguments in
                 try await chat.client.setAdmin(arguments.name(), in: chat.currentGroup())
             },

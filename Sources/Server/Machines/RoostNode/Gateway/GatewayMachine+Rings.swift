@@ -34,7 +34,9 @@ extension GatewayMachine {
         in ring: RingTable, after old: RingTable, now: Instant, into actions: inout [ShardAction]
     ) {
         guard !ring.hasRetiredRegion(since: old) else {
-            return drain(reason: "a region was lost: connect again", spreadMilliseconds: 2000, now: now, into: &actions)
+            return drain(
+                reason: "a region was lost or closed: connect again", spreadMilliseconds: 2000, now: now, into: &actions
+            )
         }
         guard !ring.lostTimes.allSatisfy(old.lostTimes.contains) else { return }
         dismiss(sessions.keys, saying: ("the cluster has lost data: connect again", 2000), now: now, into: &actions)

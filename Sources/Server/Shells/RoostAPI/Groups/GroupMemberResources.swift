@@ -86,7 +86,11 @@ struct GroupMemberResources: ClientFeature {
     func withdraw(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let caller = try await access.accounts.caller(of: request)
         let user = try context.userName()
-        try await access.withdraw(user, from: try GroupRequest.group(in: context), by: caller.name)
+        let address: Address = try GroupRequest.group(in: context)
+        try await access.withdraw(user, from: address, by: caller.name)
+        if request.uri.queryParameters["announce"] == "true" {
+            _ = try await access.edit(address, .uninvite(Address(user)), by: caller.name)
+        }
         return Response(status: .noContent)
     }
 

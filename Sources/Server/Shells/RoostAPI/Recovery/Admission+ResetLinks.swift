@@ -44,6 +44,12 @@ extension Admission {
         return ResetLink(user: name, code: code, link: "\(publicURL)/#reset=\(code)", expiresAtMs: end)
     }
 
+    static func endResetLink(of name: UserName, in registers: any RegisterService) async throws {
+        let home: any RegisterService = try await registers.home(of: Address(name))
+        guard try await home.record(Link.self, key: name.text) != nil else { return }
+        try await home.update(Link.self, key: name.text) { $0 = nil }
+    }
+
     /// Whether the account has a link that still works.
     package func hasResetLink(_ account: Account) async throws -> Bool {
         let home: any RegisterService = try await registers.home(of: Address(account.name))

@@ -79,6 +79,8 @@ package struct SignOnLogins: Sendable {
                     return endsAll || login?.person == person && logout.ends(session: login?.session)
                 }
             }
+            // Its use would be a login for which the provider does not vouch.
+            if endsAll { try await Admission.endResetLink(of: account.name, in: access.accounts.registers) }
         }
         try await region.update(SignOnIdentity.self, key: person) { $0?.note(logout) }
         return account?.name

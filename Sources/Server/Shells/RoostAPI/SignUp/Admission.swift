@@ -119,7 +119,7 @@ public struct Admission: Sendable {
         return try await access.limits.counting(.account, .address(address.limitKey)) {
             () async throws(Denial) -> Welcome in
             guard let (id, invitation) = found else {
-                try await create(name, makeUnlessLost)
+                try await store(try await prepare(name, makeUnlessLost))
                 return Welcome()
             }
             try await store(try await prepare(name, makeUnlessLost), with: invitation, id: id)
@@ -130,7 +130,7 @@ public struct Admission: Sendable {
     /// Creates an account, whatever the mode is.
     package func create(_ name: UserName, _ make: () async throws(Denial) -> Account) async throws(Denial) {
         let account: Account = try await prepare(name, make)
-        if await hasOpenLoss(), try await isLost(name) {
+        if try await isLost(name) {
             // Those who wrote to the lost account get no receipt, and would take this one for it.
             try await date(.returned, of: name, at: WallClock.now)
         }

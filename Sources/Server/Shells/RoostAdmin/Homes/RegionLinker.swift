@@ -304,6 +304,11 @@ struct RegionLinker: Sendable {
         return try await calls.ask(new, RegionDesk.moves, conflict.value) >= max(theirs, 1)
     }
 
+    /// A release would end the seats and the waiting messages that such an account has got from the lost one.
+    private func isGivenBack(_ name: UserName) async throws -> Bool {
+        try await desk.registers.releaseTime(at: Address(name).part(.returned)) != nil
+    }
+
     private func hasMoved(_ holder: RegionsAnswer.Holder) async -> Bool {
         guard let mark = UserName(holder.user).map({ Address($0).part(.home) }), let region = ClusterID(holder.cluster),
             case .value(let value) = await desk.registers.perform(.inRegion(region, mark, nil))
@@ -321,7 +326,7 @@ struct RegionLinker: Sendable {
             guard try await !isOutdatedCopy(conflict, in: link), let name = UserName(conflict.value) else { continue }
             namesakes.append(NameHolders.Former(name: name.text))
             // The namesake holds the name after somebody else, as if it had been released.
-            guard let time = conflict.existing.createdAtMs else { continue }
+            guard let time = conflict.existing.createdAtMs, try await !isGivenBack(name) else { continue }
             try await desk.registers.raiseReleaseTime(at: Address(name).part(.released), to: time)
         }
         if holders != nil {

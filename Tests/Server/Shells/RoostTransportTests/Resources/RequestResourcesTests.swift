@@ -159,6 +159,11 @@ import Testing
             #expect(try await withdraw("bob", by: "bob")["code"] == "UNKNOWN_GROUP")
             #expect(try await withdraw("nobody", by: "ada")["code"] == "UNKNOWN_USER")
             for _ in 0..<2 { #expect(try await withdraw("bob", by: "ada").status == 204) }
+            #expect(try await withdraw("eve", by: "ada").status == 204)
+            #expect(try await withdraw("eve?announce=true", by: "ada")["code"] == "ALREADY_IN_GROUP")
+            #expect(try await server.ask("GET", "/v1/groups/\(group)", token: tokens["ada"])["version"] == "1")
+            #expect(try await withdraw("bob?announce=true", by: "ada").status == 204)
+            #expect(try await server.ask("GET", "/v1/groups/\(group)", token: tokens["ada"])["version"] == "2")
             let late = try await server.ask("PUT", "/v1/requests/\(group)", token: tokens["bob"])
             #expect(late.status == 404 && late["code"] == "UNKNOWN_REQUEST")
         }
