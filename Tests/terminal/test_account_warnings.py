@@ -68,6 +68,14 @@ def test_a_terminal_hears_once_that_another_device_has_ended_the_code(node, tmp_
     assert ended in printed and "roost recovery take-over" in printed
     assert ended not in run(node, tmp_path, "send", "alice", "three").stderr
 
+    sample = json.loads((nodes.ROOT / "Tests/released/records/ended-code").read_text())["terminal"]
+    [path] = {path.resolve() for path in (tmp_path / "alice").rglob("*.sqlite")}
+    with contextlib.closing(sqlite3.connect(path)) as database:
+        [[row]] = database.execute("SELECT json FROM setting WHERE name = 'knownLogins'")
+    known = json.loads(row)
+    stored = json.dumps({"endedCode": known["endedCode"], "warnings": known["warnings"][-1:]})
+    assert json.loads(stored.replace(str(known["endedCode"]), str(sample["endedCode"]))) == sample
+
 
 def test_stored_warnings_reach_a_script_once_and_stay_for_the_chat(node, person, tmp_path):
     run(node, tmp_path, "listen", "--count", 0, "--register")

@@ -34,8 +34,9 @@ const hasBlocked = (state, user, sinceMs) =>
 export function checkReceipt(state, receipt) {
     const { reader } = receipt;
     // A block since a restore may have dropped the report that the reader has refused a copy.
-    for (const lostMs of state.self.doubtedMs ?? []) {
-        if (hasBlocked(state, reader, lostMs[1])) state.updates.push({ type: "restored", chat: reader, lostMs });
+    for (const [fromMs, endMs] of state.self.doubtedMs ?? []) {
+        const lostMs = [fromMs - minute, endMs];
+        if (hasBlocked(state, reader, endMs)) state.updates.push({ type: "restored", chat: reader, lostMs });
     }
     if (!blocksAt(state, reader)) return receipt;
     state.link.receipts.set(reader, [...state.link.receipts.get(reader) ?? [], receipt].slice(-200));
@@ -81,13 +82,17 @@ export function learnBlocks(state, more) {
  */
 export function noteRefusal(state, { place: { author: user }, body }) {
     const copy = { user, firstSentAtMs: noteOf(body) };
-    state.changeSelf({ refusedCopies: [...state.self.refusedCopies ?? [], copy].slice(-200) });
+    const others = state.self.refusedCopies?.filter((one) => JSON.stringify(one) !== JSON.stringify(copy)) ?? [];
+    state.changeSelf({ refusedCopies: [...others, copy].slice(-200) });
 }
 
 /** @param {State} state It shows a line for the refused copies that no block has dropped after all. */
 function showGaps(state) {
-    const { refusedCopies = [] } = state.self;
-    const missed = refusedCopies.filter(({ user, firstSentAtMs }) => !blocksAt(state, user, firstSentAtMs));
+    const { refusedCopies = [], blocks = [] } = state.self;
+    // A full list has forgotten its oldest blocks.
+    const startMs = blocks.length < 200 ? 0 : blocks[0].startMs;
+    const missed = refusedCopies
+        .filter(({ user, firstSentAtMs }) => firstSentAtMs >= startMs && !blocksAt(state, user, firstSentAtMs));
     if (missed.length === 0) return;
     state.changeSelf({ refusedCopies: refusedCopies.filter((copy) => !missed.includes(copy)) });
     for (const chat of new Set(missed.map(({ user }) => user))) {

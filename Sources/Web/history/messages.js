@@ -176,8 +176,8 @@ export class Messages {
      *
      * @param {Entry} entry
      */
-    async #noteReaderLeft({ chat, atMs, event: { event, by, members } }) {
-        const gone = event === "left" ? [by] : event === "removed" && members;
+    async #noteReaderLeft({ chat, atMs, event: { event, by, members, invited } }) {
+        const gone = event === "left" ? [by] : event === "removed" && !invited && members;
         if (!gone?.length || gone.includes(this.#user)) return;
         const { ticking } = await this.#store.chat(chat);
         const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([chat, 0], [chat, Infinity]), "prev");

@@ -322,9 +322,9 @@ export class Commands {
 
     /** @param {string} group @param {string} user Resolves when this device takes no older invitation of them. */
     async uninvite(group, user) {
-        const { version } = await this.#list(group, 0);
-        await this.#api.delete(`groups/${group}/invitations/${user}?announce=true`);
-        await this.#connection.until((state) => (groupOf(state, group)?.members.leftAt?.get(user) ?? 0) > version);
+        const answer = await this.#api.delete(`groups/${group}/invitations/${user}?announce=true`);
+        if (!answer?.version) throw new Refusal("UNAVAILABLE", "the node is too old to tell the members");
+        await this.#list(group, Number(answer.version));
     }
 
     /** @param {string} group */

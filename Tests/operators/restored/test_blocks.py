@@ -37,6 +37,10 @@ def restore(service):
     service.wait_until_ready()
 
 
+def log_in(service, name):
+    return request("POST", f"{service.nodes[0].url}/v1/sessions", {"name": name, "password": PASSWORD}).json()["token"]
+
+
 def test_what_a_block_has_dropped_stays_dropped(people):
     service, ada, eve, mira = people
 
@@ -70,7 +74,7 @@ def test_what_a_block_has_dropped_stays_dropped(people):
     assert "block" not in str(eve.history("ada") + eve.history("mira"))
 
 
-@pytest.mark.parametrize("block", ["lasts", "comes back", "ends before the receipt"])
+@pytest.mark.parametrize("block", ["lasts", "comes back", "ends before the receipt", "is before the backup"])
 def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_dropped_message(people, block):
     service, ada, eve, mira = people
     home = "document.querySelector('.app').home"
@@ -94,6 +98,11 @@ def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_dropped_message(peop
         mira.find(".mine", text).get_by_label("Sent").wait_for()
 
     write("Dropped")
+    if block == "is before the backup":
+        token = log_in(service, "ada")
+        for author in eve, mira:
+            assert request("DELETE", f"{service.nodes[0].url}/v1/blocks/{author.user}", token=token).status == 204
+        service.operate("backup", service.folder / "backup", "--pace", 100)
     restore(service)
     if block == "comes back":
         eve.see("your block of ada")
@@ -107,8 +116,7 @@ def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_dropped_message(peop
         ada.has(author.user, "Later")
     if block == "ends before the receipt":
         for author in eve, mira:
-            login = request("POST", f"{service.nodes[0].url}/v1/sessions", {"name": author.user, "password": PASSWORD})
-            token = login.json()["token"]
+            token = log_in(service, author.user)
             assert request("DELETE", f"{service.nodes[0].url}/v1/blocks/ada", token=token).status == 204
         eve = Terminal(service, "eve")
         mira.open()

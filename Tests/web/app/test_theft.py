@@ -238,11 +238,14 @@ def test_a_browser_hears_that_another_one_has_ended_the_code(world):
     phone = link(world, mira)
     mira.see_no("dialog")
     mira.go("")
+    mira.until("document.querySelector('.app').home.watch.mark")
     phone.go("settings/recovery")
     phone.push("Turn recovery off")
     confirm(phone, PASSWORD)
     mira.see(".card", ended)
     same(act(phone, "return home.watch.isCodeEnded"), False)
+    sample = json.loads((nodes.ROOT / "Tests/released/records/ended-code").read_text())["browser"]
+    act(mira, "home.watch.know(value)", sample)
     mira.find(".card", ended).get_by_text("That was me").click()
     mira.see_no(".card", ended)
 
@@ -257,7 +260,7 @@ def test_an_admin_withdraws_an_invitation(world):
     mira.page.fill("#field-0", jonas.name)
     mira.press("Enter")
     mira.see_no("dialog")
-    mira.see(".event", "removed")
+    mira.see(".event", "was withdrawn")
     same(jonas.api("GET", "requests")["invitations"], [])
 
 

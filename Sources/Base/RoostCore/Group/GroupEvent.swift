@@ -115,6 +115,7 @@ public struct GroupEvent: Equatable, Sendable {
             json += ",\"device\":\"\(signature.device)\",\"signature\":\"\(signature.base64)\""
             if signature.isInvitation { json += ",\"invitedAt\":\(signature.version)" }
         }
+        if kind == .removed, !group.members.contains(where: { $0.until == version }) { json += ",\"invited\":true" }
         if kind == .restored { json += ",\"savedVersion\":\(savedVersion)" }
         if kind == .restored || kind == .added && signature != nil {
             let names = GroupEvent.list(group.members(at: version).map(\.address))

@@ -20,6 +20,7 @@ struct KnownLogins: Codable, Equatable, Sendable {
     private var passwordMark: String?
     private var ownMarks: [String] = []
     private var logins: [String] = []
+    /// 0 for none, and `nil` before the first answer.
     private var endedCode: UInt64?
 
     init(device: UInt64?) { self.device = device }
@@ -42,10 +43,10 @@ struct KnownLogins: Codable, Equatable, Sendable {
         warnings += password + code
     }
 
-    /// A new code has a notice of its own, which replaces this warning.
+    /// The first answer causes no warning here either. A new code has a notice of its own, which replaces this one.
     mutating func take(endedCode code: UInt64?) {
-        guard code != endedCode else { return }
-        endedCode = code
+        defer { endedCode = code ?? 0 }
+        guard let endedCode, endedCode != code ?? 0 else { return }
         warnings.removeAll { $0.endedCode != nil }
         if let code { warnings.append(AccountWarning(device: nil, passwordMark: nil, endedCode: code)) }
     }

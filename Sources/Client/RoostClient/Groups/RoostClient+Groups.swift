@@ -84,12 +84,13 @@ extension RoostClient {
         try await waitForList(of: group) { !$0.members.contains(name) }
     }
 
-    /// Ends a person's invitations to a group. The members see a removal, and accept none of them afterwards.
+    /// Ends a person's invitations to a group. The members are told, and accept none of them afterwards.
     public func uninvite(_ user: String, from group: String) async throws(Failure) {
-        let (name, address): (UserName, Address) = (try RoostClient.userName(user), try RoostClient.groupAddress(group))
-        let version: UInt32 = machine?.encryption.keys.members(of: address)?.version ?? 0
-        try await request(.DELETE, "\(try path(group))/invitations/\(name)?announce=true")
-        try await waitForList(of: group) { $0.departure(of: name) > version }
+        let name: UserName = try RoostClient.userName(user)
+        let json: [UInt8] = try await request(.DELETE, "\(try path(group))/invitations/\(name)?announce=true")
+        guard !json.isEmpty else { throw .unreachable(reason: "the node is too old to tell the members: try later") }
+        let version: UInt32 = UInt32(try RoostClient.decode(GroupAnswer.self, from: json).version) ?? .max
+        try await waitForList(of: group) { $0.version >= version }
     }
 
     /// Leaves a group. Its history stays.

@@ -15,10 +15,13 @@ extension RoostClient {
         public let members: [String]?
         /// The group's new name.
         public let name: String?
+        /// Whether a removal only withdraws an invitation.
+        public internal(set) var invited: Bool?
 
         /// Whether it ends this person's membership.
         package func ousts(_ user: String) -> Bool {
-            event == .dissolved || event == .left && by == user || event == .removed && members?.contains(user) == true
+            let isRemoved: Bool = event == .removed && invited != true && members?.contains(user) == true
+            return isRemoved || event == .dissolved || event == .left && by == user
         }
 
         /// The change as an English sentence.
@@ -30,6 +33,7 @@ extension RoostClient {
             case .avatarChanged: "\(by) changed the picture of the group"
             case .added: "\(by) added \(whom)"
             case .joined: "\(by) joined with the invite link"
+            case .removed where invited == true: "\(by) withdrew the invitation of \(whom)"
             case .removed: "\(by) removed \(whom)"
             case .left: "\(by) left"
             case .promoted: "\(by) made \(whom) an admin"

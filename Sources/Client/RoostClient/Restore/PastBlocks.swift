@@ -82,7 +82,7 @@ struct PastBlocks {
 
     /// The lost time of a message, if a later block may have dropped the report that its reader refused the copy.
     func unreportedTime(of reader: String, around time: Int64) throws -> ClosedRange<Int64>? {
-        try Restores(history).doubted.first {
+        try Restores(history).doubted.map { ($0.lowerBound - Resends.slack)...$0.upperBound }.first {
             try $0.contains(time) && times().contains(reader, since: UInt64(clamping: $0.upperBound))
         }
     }

@@ -18,14 +18,17 @@ struct RefusedCopies {
     private var all: [Copy] { get throws { try history.value([Copy].self, named: RefusedCopies.name) ?? [] } }
 
     func add(from user: String, firstSentAt time: WallTime) throws {
-        let copies: [Copy] = try all + [Copy(user: user, firstSentAt: time.milliseconds)]
+        let copy: Copy = Copy(user: user, firstSentAt: time.milliseconds)
+        let copies: [Copy] = try all.filter { $0 != copy } + [copy]
         try history.setValue(Array(copies.suffix(RefusedCopies.countMax)), named: RefusedCopies.name)
     }
 
     /// Shows a line for those that no block has dropped after all.
     func showGaps(outside blocks: BlockTimes) throws {
         let all: [Copy] = try all
-        let missed: [Copy] = all.filter { !blocks.contains($0.user, at: $0.firstSentAt) }
+        // A full list has forgotten its oldest blocks.
+        let start: UInt64 = blocks.entries.count < Content.listMax ? 0 : blocks.entries[0].start
+        let missed: [Copy] = all.filter { $0.firstSentAt >= start && !blocks.contains($0.user, at: $0.firstSentAt) }
         guard !missed.isEmpty else { return }
         try history.setValue(all.filter { !missed.contains($0) }, named: RefusedCopies.name)
         for (user, copies) in Dictionary(grouping: missed, by: \.user).sorted(by: { $0.key < $1.key }) {

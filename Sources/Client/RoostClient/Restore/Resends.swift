@@ -33,7 +33,7 @@ package struct Resends {
     static let failed: Int = Message.Status.failed.rawValue
     private static let loss: Message.Loss = Message.Loss(reason: .restored, readers: [])
     /// The clocks of the nodes differ, and a message may have been on its way to a member when the backup began.
-    private static let slack: Int64 = 60_000
+    static let slack: Int64 = 60_000
     private static let judgedName: String = "judgedOrphans"
 
     private let history: History

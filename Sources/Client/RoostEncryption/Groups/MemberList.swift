@@ -107,9 +107,6 @@ public struct MemberList: Equatable, Sendable {
             && (isLinkOpen || !next.isLinkOpen && Set(next.members).isSubset(of: members))
     }
 
-    /// The version at which somebody last left or was uninvited, or 0. No invitation up to it counts.
-    public func departure(of user: UserName) -> UInt32 { departures[user] }
-
     /// This person is no longer a member, and the event is missing.
     mutating func leave(_ own: UserName) {
         members.removeAll { $0 == own }

@@ -178,7 +178,7 @@ export class Details extends Pane {
         });
         const uninvite = () => fillIn({
             title: t("Withdraw an invitation"), fields: [{ label: t("User name") }],
-            hint: t("The members see that this person was removed."), deed: t("Withdraw"),
+            hint: t("The members are told."), deed: t("Withdraw"),
             save: ([text]) => this.#change(() => naming(home.api, readNames(text), async (names) => {
                 for (const user of names) await home.client.uninvite(name, user);
             })),

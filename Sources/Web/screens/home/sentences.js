@@ -61,6 +61,7 @@ function eventSentence(home, { chat, author, note, event = { event: note }, atMs
             return isOwn ? t("You added {members}", { members }) : t("{name} added {members}", { name, members });
         case "joined": return isOwn ? t("You came in by the link") : t("{name} came in by the link", { name });
         case "removed":
+            if (event.invited) return t("The invitation of {members} was withdrawn", { members });
             return isOwn ? t("You removed {members}", { members }) : t("{name} removed {members}", { name, members });
         case "left": return isOwn ? t("You left") : t("{name} left", { name });
         case "promoted":

@@ -11,7 +11,7 @@ const newLoginsMax = 16;
  * @property {string} [mark] Of the password that the person knows of.
  * @property {string[]} [logins] The devices of the last answer.
  * @property {string[]} [newLogins] Not linked, and not looked at. A logout removes none: a thief could hide that way.
- * @property {string} [endedCode] The recovery code of whose end the person has read.
+ * @property {string} [endedCode] The recovery code of whose end the person knows; empty for none.
  * @property {number} [loginAtMs] When the latest login was found.
  */
 
@@ -54,7 +54,8 @@ export class Watch {
     }
 
     get isCodeEnded() {
-        return ![undefined, this.known.endedCode].includes(this.#home.client.trust.endedCode);
+        const { endedCode } = this.#home.client.trust;
+        return !!endedCode && endedCode !== (this.known.endedCode ?? endedCode);
     }
 
     plan() {
@@ -75,12 +76,13 @@ export class Watch {
         if (!passwordMark || home.isClosed) return;
         this.mark = passwordMark;
         const present = devices.map(({ device }) => device);
-        const { mark, logins = present, newLogins = [], loginAtMs } = this.known;
+        const { mark, logins = present, newLogins = [], loginAtMs, endedCode } = this.known;
         const added = present.filter((id) => !logins.includes(id) && !isRecoveryCode(id));
         this.know({
             mark: mark && this.isPasswordNew ? mark : passwordMark, logins: present,
             newLogins: [...newLogins, ...added].filter((id) => !linked.includes(id)).slice(-newLoginsMax),
             loginAtMs: added.length > 0 ? Date.now() : loginAtMs,
+            endedCode: endedCode ?? home.client.trust.endedCode ?? "",
         });
         // A thief's device would not announce what it has added to the chain.
         const { standing, devices: listed, code = [] } = home.client.trust;

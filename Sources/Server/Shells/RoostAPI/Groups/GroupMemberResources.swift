@@ -88,10 +88,9 @@ struct GroupMemberResources: ClientFeature {
         let user = try context.userName()
         let address: Address = try GroupRequest.group(in: context)
         try await access.withdraw(user, from: address, by: caller.name)
-        if request.uri.queryParameters["announce"] == "true" {
-            _ = try await access.edit(address, .uninvite(Address(user)), by: caller.name)
-        }
-        return Response(status: .noContent)
+        guard request.uri.queryParameters["announce"] == "true" else { return Response(status: .noContent) }
+        let standing: GroupAccess.Standing = try await access.edit(address, .uninvite(Address(user)), by: caller.name)
+        return try GroupAnswer(standing).response(from: request, context: context)
     }
 
     /// `PUT /v1/groups/{group}/admins/{name}`

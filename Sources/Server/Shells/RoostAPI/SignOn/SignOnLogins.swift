@@ -73,14 +73,20 @@ package struct SignOnLogins: Sendable {
                 endsAll = ledger.people.contains { $0.key == person && $0.governs(present) }
                 if endsAll { ledger.confirmedAt = 0 }
             }
+            // A reset link gives a login for which the provider does not vouch. Its failure must not spare the others.
+            var failure: (any Error)?
+            do {
+                if endsAll { try await Admission.endResetLink(of: account.name, in: access.accounts.registers) }
+            } catch {
+                failure = error
+            }
             try await endLogins(of: account.name) { present, ledger in
                 present.devices.filter { device in
                     let login: SignOnLedger.Login? = ledger?.login(of: device, in: present)
                     return endsAll || login?.person == person && logout.ends(session: login?.session)
                 }
             }
-            // Its use would be a login for which the provider does not vouch.
-            if endsAll { try await Admission.endResetLink(of: account.name, in: access.accounts.registers) }
+            if let failure { throw failure }
         }
         try await region.update(SignOnIdentity.self, key: person) { $0?.note(logout) }
         return account?.name

@@ -162,8 +162,7 @@ import Testing
             #expect(try await withdraw("eve", by: "ada").status == 204)
             #expect(try await withdraw("eve?announce=true", by: "ada")["code"] == "ALREADY_IN_GROUP")
             #expect(try await server.ask("GET", "/v1/groups/\(group)", token: tokens["ada"])["version"] == "1")
-            #expect(try await withdraw("bob?announce=true", by: "ada").status == 204)
-            #expect(try await server.ask("GET", "/v1/groups/\(group)", token: tokens["ada"])["version"] == "2")
+            #expect(try await withdraw("bob?announce=true", by: "ada")["version"] == "2")
             let late = try await server.ask("PUT", "/v1/requests/\(group)", token: tokens["bob"])
             #expect(late.status == 404 && late["code"] == "UNKNOWN_REQUEST")
         }
