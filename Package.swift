@@ -332,7 +332,7 @@ let package = Package(
             "roost-counts",
             [
                 "RoostCore", "RoostServerCore", "RoostFrames", "RoostFrameCodec", "RoostRing", "RoostConsensus",
-                "RoostLog", "RoostNode", "RoostPeerCodec", "RoostMessages", arguments,
+                "RoostLog", "RoostNode", "RoostPeerCodec", "RoostMessages", "RoostRegisters", "RoostDevice", arguments,
             ], path: "bench/Counts"),
 
         tests("ArchitectureTests", []),

@@ -16,6 +16,19 @@ def test_instructions_of_the_hot_path():
 
 
 @pytest.mark.builds("roost-counts")
+def test_the_work_for_a_day_and_for_a_large_group():
+    def totals(text):
+        rows = (line.split() for line in text.splitlines() if ":" not in line)
+        return {" ".join(row[:3]): float(row[3]) for row in rows}
+
+    kept = totals((build.ROOT / "bench/work.txt").read_text())
+    counted = totals(check(COUNTS, "--day", 3, "--people", 100, "--group", 3))
+    assert counted.keys() == kept.keys()
+    risen = {name: (kept[name], count) for name, count in counted.items() if count > 1.03 * kept[name]}
+    assert not risen, "if that is intended, run the command in bench/work.txt, and give the reason in the commit"
+
+
+@pytest.mark.builds("roost-counts")
 def test_more_idle_clients_than_the_default_cache_holds():
     check(COUNTS, "--idle-clients", 25000)
 

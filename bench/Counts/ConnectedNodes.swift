@@ -1,5 +1,4 @@
 import Glibc
-import RoostConsensus
 import RoostCore
 import RoostFrames
 import RoostMessages
@@ -49,7 +48,7 @@ final class ConnectedNodes {
         // No log answers reads here, so every account must stay in memory.
         machines[0].setCache(CachePolicy(accountsMax: CachePolicy().accountsMax + idleClients))
         let idleNames = (0..<idleClients).map { "idle-\($0)" }
-        for name in ["alice", "bob"] + idleNames { try createUser(name, in: ring) }
+        for name in ["alice", "bob"] + idleNames { try SeededAccount(name).replay(into: &machines, of: ring) }
         for node in ids.indices {
             act(node) { machine, now, actions in
                 machine.replayed(into: &actions)
@@ -69,33 +68,9 @@ final class ConnectedNodes {
         precondition(delivered == 1, "bob got \(delivered) instead of one message")
     }
 
-    /// Puts the account into the log of every owner before the start.
-    private func createUser(_ name: String, in ring: RingTable) throws {
-        let token = try ConnectedNodes.token(name)
-        let account = Account(
-            name: token.user, password: .none,
-            devices: [.init(id: token.device, secretHash: token.secretHash, addedAt: 1)])
-        var state = RegisterState(value: account.encode())
-        state.accepted = Ballot(round: 1, proposer: ids[0])
-        state.promised = state.accepted
-        let key = Address(token.user)
-        let slot = ring.slot(of: key)
-        let record = ReplicaRecord.register(key: key, state).logRecord(slot: slot)
-        for index in machines.indices where ring.owners(of: slot).contains(ids[index]) {
-            try machines[index].replay(
-                slot: slot, kind: record.kind, head: record.head, bodyBytes: 0,
-                at: LogLocation(segment: 1, blockOffset: 0, index: 0))
-        }
-    }
-
-    private static func token(_ name: String) throws -> AccessToken {
-        guard let user = UserName(name) else { throw ByteReaderError.invalidValue(field: "name \(name)") }
-        return AccessToken(user: user, device: 9, secret: [UInt8](repeating: 1, count: AccessToken.secretBytes))
-    }
-
     private func connect(_ name: String, to node: Int) throws -> GatewayToken {
         let session = machines[node].clientOpened(bearerToken: nil, now: now)
-        say([.hello(.init(token: try ConnectedNodes.token(name).text))], session, at: node)
+        say([.hello(.init(token: try SeededAccount(name).token.text))], session, at: node)
         return session
     }
 

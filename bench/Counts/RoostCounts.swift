@@ -18,12 +18,25 @@ struct RoostCounts: ParsableCommand {
     @Option(help: "Instead, time the timer events of one event loop with this many idle clients, at most 70,000.")
     var idleClients: Int?
 
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp("Instead, count the work of an ordinary day on clusters of these sizes.", valueName: "nodes")
+    )
+    var day: [Int] = []
+
+    @Option(parsing: .upToNextOption, help: ArgumentHelp("The same for a busy group of 1,000.", valueName: "nodes"))
+    var group: [Int] = []
+
+    @Option(help: "The people on each node in a day: a multiple of 100.")
+    var people: Int = 300
+
     @Argument(help: "Operations to run; all by default.")
     var names: [String] = []
 
     func run() throws {
         if RoostVersion.isDraft { print("DRAFT, not optimized: these figures do not show Roost's speed.") }
         if let idleClients { return try timeSteps(idleClients: idleClients) }
+        if !(day + group).isEmpty { return try countWork() }
         let all = try Operation.all()
         guard names.allSatisfy({ name in all.contains { $0.name == name } }) else {
             throw ValidationError("there are: \(all.map(\.name).joined(separator: ", "))")
@@ -38,6 +51,27 @@ struct RoostCounts: ParsableCommand {
             markProfile()
             let ratio = (time / reference * 100).rounded() / 100
             print("\(operation.name) \(rounds) \(ratio)")
+        }
+    }
+
+    private func countWork() throws {
+        guard (day + group).allSatisfy((1...200).contains), (100...5000).contains(people), people.isMultiple(of: 100)
+        else { throw ValidationError("a cluster has 1 to 200 nodes, and --people is 100 to 5000 in steps of 100") }
+        for nodes in day { show(try CountedDay(nodes: nodes, people: nodes * people).run(), of: "day") }
+        for nodes in group { show(try CountedGroup.run(nodes: nodes), of: "group") }
+    }
+
+    /// Prints lines of the load, the nodes, a name, and its count for one message: in all nodes, and in the busiest one
+    /// times their number. The second stays the same if a cluster grows well.
+    private func show(_ result: (work: [Work], messages: Int), of load: String) {
+        let (work, messages, nodes): ([Work], Int, Int) = (result.work, result.messages, result.work.count)
+        let rows: [[String: Int]] = work.map(\.rows)
+        for name in Set(rows.flatMap(\.keys)).sorted() {
+            let counts: [Int] = rows.map { $0[name] ?? 0 }
+            let shares: [Double] = [counts.reduce(0, +), nodes * (counts.max() ?? 0)].map {
+                (100 * Double($0) / Double(messages)).rounded() / 100
+            }
+            print(load, nodes, name, shares[0], shares[1])
         }
     }
 
