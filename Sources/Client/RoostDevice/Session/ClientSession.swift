@@ -157,11 +157,8 @@ public struct ClientSession: Sendable {
         case .message(let message): handle(message, into: &actions)
         case .receipt(let receipt): handle(receipt, now: now, into: &actions)
         case .read(let from, let key, let upTo): readElsewhere(from: from, key, upTo: upTo, into: &actions)
-        case .state(let answer):
-            // For a group, this tells how far its order is, not who has received the messages.
-            guard !answer.to.isGroup else { break }
-            raise(to: .delivered, answer.to, answer.stream, upTo: answer.deliveredUpTo, into: &actions)
-            raise(to: .read, answer.to, answer.stream, upTo: answer.readUpTo, into: &actions)
+        // Receipts that were missed come again with the next connection, so the session asks for no state.
+        case .state: break
         case .error(let error): refused(error, now: now, into: &actions)
         case .pong: confirmReads()
         case .drained:
@@ -209,10 +206,6 @@ public struct ClientSession: Sendable {
         for index in state.outbound.indices {
             state.outbound[index].rewind()
             state.outbound[index].retryAt = nil
-        }
-        // Asks for receipts that were missed while offline, but only where a tick can still rise.
-        for (index, stream) in state.outbound.enumerated() where stream.messages.count > stream.unsent.count {
-            actions.append(.write(.query(id: UInt64(index + 1), to: stream.to, stream: stream.stream)))
         }
         watchRetryAt = nil
         if !watched.isEmpty { sendWatch(into: &actions) }

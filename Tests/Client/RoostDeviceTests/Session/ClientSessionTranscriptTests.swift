@@ -35,7 +35,7 @@ import Testing
         _ = client.connect()
         #expect(
             client.receive(.welcome(welcome)) == [
-                .online(node: "n1"), .write(.query(id: 1, to: "bob", stream: client.stream)),
+                .online(node: "n1"),
                 .write(.send(client.send(2, "b", retry: true))), .write(.send(client.send(3, "c", retry: true))),
                 .write(.send(client.send(4, "d"))),
             ])
