@@ -65,7 +65,7 @@ def test_a_terminal_hears_once_that_another_device_has_ended_the_code(node, tmp_
     run(node, tmp_path / "thief", "recovery", "off")
     assert ended not in run(node, tmp_path / "thief", "send", "alice", "one").stderr
     printed = run(node, tmp_path, "send", "alice", "two").stderr
-    assert ended in printed and "roost recovery take-over" in printed
+    assert ended in printed and "roost recovery take-over" in printed and "if that was not you: quit" in printed
     assert ended not in run(node, tmp_path, "send", "alice", "three").stderr
 
     sample = json.loads((nodes.ROOT / "Tests/released/records/ended-code").read_text())["terminal"]

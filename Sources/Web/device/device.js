@@ -6,7 +6,7 @@ import { checkReceipt } from "./blocks.js";
 import { forgetOldCopies, incomplete } from "./copies.js";
 import { refuse } from "./drafts.js";
 import { fetchAll, fetchGroup, fetchKeys } from "./fetching.js";
-import { beginChecks, continueChecks } from "./going-back.js";
+import { beginChecks, continueChecks, lossMark } from "./going-back.js";
 import { announceDevices, takeFetchedGroup } from "./groups.js";
 import { forgetRemovedDevices, takeFetchedKeys } from "./keys.js";
 import { endSessions, pollLink, renewPrekey } from "./own-keys.js";
@@ -183,6 +183,7 @@ export class Device {
                 state.link.isOnline = true;
                 state.link.hasLargeGroups = !!action.welcome.largeGroups;
                 state.link.restoredAtMs = action.welcome.restoredAtMs ?? 0;
+                state.link.lossMark = lossMark(action.welcome);
                 this.session.hold(new Set(reporting(state)));
                 this.#takeRestore(action.welcome);
                 this.#askAgain();

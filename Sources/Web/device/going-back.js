@@ -2,6 +2,7 @@ import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { write } from "./drafts.js";
 import { fetchKeys } from "./fetching.js";
 import { inParts } from "./state.js";
+import { hasNewHolder } from "./trust.js";
 
 // A server that has lost data can show a name's former holder again, or an identity that was ended.
 
@@ -14,6 +15,14 @@ const checksAtOnce = 4;
 /** @param {State} state @param {string} user @returns {string[]} */
 const identitiesOf = ({ people }, user) => people.get(user)?.identities ?? [];
 
+/** @param {any} welcome Stands for the lost times of all regions. For a single one, it is its end. */
+export const lossMark = (welcome) =>
+    [...new Set([welcome, ...welcome.lostTimes ?? []].map(({ restoredAtMs = 0 }) => restoredAtMs))]
+        .reduce((sum, endMs) => (sum + endMs) % 2 ** 43);
+
+/** @param {State} state @param {string} user The name may be free, so such a contact stays unchecked. */
+const isMissing = ({ link, people }, user) => people.get(user)?.checkedAfterMs === link.lossMark + 1;
+
 /**
  * Whether the server has not answered for an account since the restore. For the own one: no backlog has arrived.
  *
@@ -21,11 +30,12 @@ const identitiesOf = ({ people }, user) => people.get(user)?.identities ?? [];
  * @param {string} user
  */
 export const isUnchecked = ({ link, people }, user) =>
-    link.restoredAtMs > 0 && people.get(user)?.checkedAfterMs !== link.restoredAtMs;
+    link.lossMark > 0 && people.get(user)?.checkedAfterMs !== link.lossMark;
 
 /** @param {State} state @param {string} user */
-export function noteChecked(state, user) {
-    if (isUnchecked(state, user)) state.people.change(user, { checkedAfterMs: state.link.restoredAtMs });
+export function noteChecked(state, user, hasAccount = true) {
+    const checkedAfterMs = state.link.lossMark + Number(!hasAccount);
+    if (isUnchecked(state, user)) state.people.change(user, { checkedAfterMs });
 }
 
 /**
@@ -65,6 +75,8 @@ export function differsFromAccepted(state, user, shown) {
  */
 export function goesBack(state, user, shown, pinned) {
     if (user === state.user) return false;
+    // A release explains why the account was missing.
+    if (isMissing(state, user) && hasNewHolder(state.people.get(user))) noteChecked(state, user);
     const { hasGoneBack, newIdentity, verified } = state.people.get(user) ?? {};
     const identities = identitiesOf(state, user);
     const used = pinned ?? verified;
@@ -140,7 +152,8 @@ export function beginChecks(state) {
     if (isUnchecked(state, state.user)) tellOwnDevices(state);
     noteChecked(state, state.user);
     const talkedAtMs = (/** @type {string} */ user) => state.people.get(user)?.talkedAtMs ?? 0;
-    state.link.unchecked = state.contacts.entries.map(([user]) => user).filter((user) => isUnchecked(state, user))
+    state.link.unchecked = state.contacts.entries.map(([user]) => user)
+        .filter((user) => isUnchecked(state, user) && !isMissing(state, user))
         .sort((one, other) => talkedAtMs(one) - talkedAtMs(other));
     continueChecks(state);
 }

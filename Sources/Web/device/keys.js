@@ -55,7 +55,7 @@ async function lackKeys(state, user, code = "") {
     }
     if (isUnknown) {
         refuseDrafts(state, user, code);
-        if (user !== state.user && state.contacts.get(user)) noteChecked(state, user);
+        if (user !== state.user && state.contacts.get(user)) noteChecked(state, user, false);
         // The server's word must not end a warning that the person has got.
         if (!state.people.get(state.user)?.chainsDiffer) excuseOwnDevices(state, user);
     }

@@ -88,7 +88,8 @@ export const inParts = (items, size) =>
  * @property {number} [metAtMs] A time at which the person whom the user means had the name.
  * @property {number} [releasedAtMs] The latest release of the name that the server has shown.
  * @property {boolean} [isAssumed] The first keys were from after a release, and the user has agreed to nothing.
- * @property {number} [checkedAfterMs] The restore after which the server last answered for the account.
+ * @property {number} [checkedAfterMs] The `lossMark` under which the server last answered for the account. It is one
+ *     more if the first answer had no account.
  * @property {{ chain: Chain, undoesRemoval: boolean }} [offered] Another chain of this identity. It waits for the user.
  * @property {bigint[]} [ended] The devices and codes whose removal is only in chains that were replaced.
  * @property {{ view: View, to: string }} [mismatch] A view that differs from ours.
@@ -166,6 +167,8 @@ export class Link {
     hasLargeGroups = false;
     /** When the server was last restored, as its `welcome` says; 0 for never. */
     restoredAtMs = 0;
+    /** Changes with each restore or loss of any region; 0 for none. */
+    lossMark = 0;
     isUploadingChain = false;
     /** The contacts to ask for because of that, the most recent one last. */
     unchecked = /** @type {string[]} */ ([]);

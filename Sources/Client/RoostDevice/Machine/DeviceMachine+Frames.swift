@@ -13,7 +13,8 @@ extension DeviceMachine {
             pass(frame)
             perform(
                 encryption.connected(
-                    hasLargeGroups: welcome.hasLargeGroups, restoredAt: welcome.restoredAt, now: wall, random: &random))
+                    hasLargeGroups: welcome.hasLargeGroups, restoredAt: welcome.restoredAt,
+                    lostTimes: welcome.lostTimes.map(\.restoredAt), now: wall, random: &random))
             return encryption.pause(Set(session.state.outbound.compactMap { Address($0.to) }))
         case .error(let error): return refused(error)
         case .state(let state): return positionAnswered(state)

@@ -6,6 +6,8 @@ struct ConnectionState: Equatable, Sendable {
     var hasLargeGroups = false
     /// When the server was last restored, as its `welcome` says; 0 for never.
     var restoredAt: WallTime = 0
+    /// Changes with each restore or loss of any region; 0 for none.
+    var lossMark: WallTime = 0
     /// The contacts to ask for because of that, the most recent one last.
     var unchecked: [UserName] = []
     /// Those whose request has no other reason.

@@ -164,6 +164,10 @@ struct PersonState: Equatable, Sendable {
     /// Takes the identity in an answer of the server. Returns whether it must wait for the user.
     mutating func take(_ shown: [UInt8], used: [UInt8]?, releasedAt: WallTime, restoredAt: WallTime) -> Bool {
         holder.take(shown, used: used, releasedAt: releasedAt)
+        // A release explains why the account was missing.
+        if holder.isNew, history.checkedAfter == IdentityHistory.missing(after: restoredAt) {
+            history.checkedAfter = restoredAt
+        }
         if used == nil, history.differsFromAccepted(shown, restoredAt: restoredAt) { return true }
         let hadGoneBack: Bool = history.hasGoneBack
         history.take(shown, used: used, waiting: newIdentity, restoredAt: restoredAt)

@@ -12,12 +12,12 @@ extension EncryptedSession {
 
     /// For this account: whether no backlog has arrived since the restore.
     func isUnchecked(_ user: UserName) -> Bool {
-        (people[user]?.history ?? IdentityHistory()).isUnchecked(after: link.restoredAt)
+        (people[user]?.history ?? IdentityHistory()).isUnchecked(after: link.lossMark)
     }
 
-    mutating func noteChecked(_ user: UserName) {
-        let restoredAt: WallTime = link.restoredAt
-        if isUnchecked(user) { changePerson(user) { $0.history.checkedAfter = restoredAt } }
+    mutating func noteChecked(_ user: UserName, isMissing: Bool = false) {
+        let mark: WallTime = isMissing ? IdentityHistory.missing(after: link.lossMark) : link.lossMark
+        if isUnchecked(user) { changePerson(user) { $0.history.checkedAfter = mark } }
     }
 
     /// Takes the identity in an answer. Returns whether it must wait for the person.
@@ -26,7 +26,7 @@ extension EncryptedSession {
         let before: PersonState = people[other] ?? PersonState()
         var next: PersonState = before
         let waits: Bool = next.take(
-            shown, used: identity(of: other), releasedAt: releasedAt, restoredAt: link.restoredAt)
+            shown, used: identity(of: other), releasedAt: releasedAt, restoredAt: link.lossMark)
         if next != before { changePerson(other) { $0 = next } }
         if next.history.hasGoneBack, !before.history.hasGoneBack { sendLostIdentities(of: [other]) }
         return waits
@@ -49,12 +49,12 @@ extension EncryptedSession {
 
     /// The backlog has arrived. A contact who is checked early can begin a new identity later, and nothing waits.
     mutating func beginChecks() {
-        guard link.restoredAt > 0 else { return }
+        guard link.lossMark > 0 else { return }
         // The server may have lost these messages too.
         if isUnchecked(user) { sendLostIdentities(of: people.keys.sorted()) }
         noteChecked(user)
-        let talkedAt: (UserName) -> WallTime = { [people] in people[$0]?.talkedAt ?? 0 }
-        link.unchecked = keys.contacts.keys.filter(isUnchecked).sorted { (talkedAt($0), $0) < (talkedAt($1), $1) }
+        link.unchecked = keys.contacts.keys.filter { people[$0]?.history.isAsked(after: link.lossMark) != true }
+        link.unchecked.sort { [people] in (people[$0]?.talkedAt ?? 0, $0) < (people[$1]?.talkedAt ?? 0, $1) }
         continueChecks()
     }
 

@@ -106,7 +106,9 @@ extension EncryptedSession {
                 if code == "NO_KEYS" { tellKeyless(user) } else { refuse(draft) }
             }
             if code == "UNKNOWN_USER" { excuseOwnDevices(about: user) }
-            if code == "UNKNOWN_USER", user != self.user, identity(of: user) != nil { noteChecked(user) }
+            if code == "UNKNOWN_USER", user != self.user, identity(of: user) != nil {
+                noteChecked(user, isMissing: true)
+            }
             // Each question for an unknown user counts against a limit.
             if !isCheck, code == "NO_KEYS" || !keys[user].chain.entries.isEmpty { backOff(user, now: now) }
             openWaiting(from: user, now: now)

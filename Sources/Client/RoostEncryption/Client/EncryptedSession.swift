@@ -102,12 +102,13 @@ public struct EncryptedSession: Equatable, Sendable {
 
     /// The session with a node is authenticated.
     public mutating func connected(
-        hasLargeGroups: Bool = false, restoredAt: WallTime = 0, now: WallTime, random: inout some Randomness
+        hasLargeGroups: Bool = false, restoredAt: WallTime = 0, lostTimes: [WallTime] = [], now: WallTime,
+        random: inout some Randomness
     ) -> [Action] {
         link = ConnectionState()
         link.isOnline = true
         link.hasLargeGroups = hasLargeGroups
-        link.restoredAt = restoredAt
+        (link.restoredAt, link.lossMark) = (restoredAt, IdentityHistory.mark(of: lostTimes + [restoredAt]))
         // A restart may have forgotten these questions.
         let waiting = unread.filter { $0.message == nil }.map(\.incoming.place.from)
         let mismatched = people.flatMap { user, person in person.mismatch.map { [user, $0.to] } ?? [] }

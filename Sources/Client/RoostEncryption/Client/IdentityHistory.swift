@@ -6,13 +6,23 @@ struct IdentityHistory: Equatable, Sendable {
 
     /// Oldest first; empty until the identity changes. One that has come back is listed when the wait ends.
     private(set) var identities: [[UInt8]] = []
-    /// The restore after which the server last answered for the account.
+    /// The ``mark(of:)`` under which the server last answered for the account, or its ``missing(after:)``.
     var checkedAfter: WallTime = 0
     /// The server has lost the last of `identities`, and the person has not agreed to another one.
     private(set) var hasGoneBack: Bool = false
 
+    /// Stands for the lost times of all regions. For a single one, it is its end.
+    static func mark(of ends: [WallTime]) -> WallTime {
+        WallTime(clamping: Set(ends).reduce(0) { ($0 &+ $1.milliseconds) % (1 << 43) })
+    }
+
+    /// The first answer under a mark has shown no account. The name may be free, so the contact stays unchecked.
+    static func missing(after mark: WallTime) -> WallTime { mark + .milliseconds(1) }
+
     /// Whether the server has not answered for the account since this restore; 0 is none.
     func isUnchecked(after restoredAt: WallTime) -> Bool { restoredAt > 0 && checkedAfter != restoredAt }
+
+    func isAsked(after mark: WallTime) -> Bool { [mark, IdentityHistory.missing(after: mark)].contains(checkedAfter) }
 
     var lost: [UInt8]? { hasGoneBack ? identities.last : nil }
 
