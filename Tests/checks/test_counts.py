@@ -22,10 +22,12 @@ def test_the_work_for_a_day_and_for_a_large_group():
         return {" ".join(row[:3]): float(row[3]) for row in rows}
 
     kept = totals((build.ROOT / "bench/work.txt").read_text())
-    counted = totals(check(COUNTS, "--day", 3, "--people", 100, "--group", 3))
+    options = "--day", "3", "--people", "100", "--group", "3"
+    counted = totals(check(COUNTS, *options))
     assert counted.keys() == kept.keys()
     risen = {name: (kept[name], count) for name, count in counted.items() if count > 1.03 * kept[name]}
-    assert not risen, "if that is intended, run the command in bench/work.txt, and give the reason in the commit"
+    command = f"roost-counts {' '.join(options)} | grep -v : > bench/work.txt"
+    assert not risen, f"if that is intended, run `{command}`, and give the reason in the commit"
 
 
 @pytest.mark.builds("roost-counts")

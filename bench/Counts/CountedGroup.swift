@@ -1,6 +1,7 @@
 import RoostCore
 
-/// A busy group of 1,000: ten members write 20 messages each within a fifth of a second.
+/// A busy group of 1,000: ten members write 20 messages each within a fifth of a second. The count ends with their
+/// deletion, before the owners log which receipts are known.
 enum CountedGroup {
     private static let size: Int = 1000
 

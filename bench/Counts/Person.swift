@@ -2,7 +2,8 @@ import RoostCore
 import RoostDevice
 import RoostFrames
 
-/// Somebody with the session of the shipped clients, who reads most messages and is sometimes away.
+/// Somebody who reads most messages. Like the load generator, it has the library's session without its encryption: it
+/// fetches no keys, and asks for no stream's position.
 final class Person {
     let account: SeededAccount
     /// Those whose presence it watches.

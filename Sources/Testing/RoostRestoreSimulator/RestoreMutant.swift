@@ -13,7 +13,7 @@ public enum RestoreMutant: String, CaseIterable, Sendable {
     case linkedOneWay = "linked-one-way"
     /// A sender that is ahead keeps its stream.
     case streamKept = "stream-kept"
-    /// The answer to a `query` counts a message that the cluster lacks as delivered.
+    /// A receipt also counts the next message as delivered, as if the cluster took a lost one for stored.
     case lostIsDelivered = "lost-is-delivered"
     /// A member's position on the new stream covers the old one.
     case positionCoversLost = "position-covers-lost"
@@ -24,9 +24,9 @@ public enum RestoreMutant: String, CaseIterable, Sendable {
         case (.streamKept, .error(var error)) where error.code == .sequenceGap:
             error.expected = error.number
             return .error(error)
-        case (.lostIsDelivered, .state(var state)) where state.deliveredUpTo == state.heldUpTo:
-            state.deliveredUpTo = state.heldUpTo.next
-            return .state(state)
+        case (.lostIsDelivered, .receipt(var receipt)):
+            receipt.deliveredUpTo = receipt.deliveredUpTo.next
+            return .receipt(receipt)
         case (.positionCoversLost, .groupReceipt(let group, var progress)):
             progress.delivered = Array(progress.delivered.prefix(1))
             return .groupReceipt(group: group, progress)

@@ -55,7 +55,11 @@ export function showInstead(state, incoming, type, message) {
     // A restored group hands out its unfinished messages again, with their first times and without a list.
     const mayBeEarlier = isGroup(place.chat) && place.atMs < startMs
         && state.self.restores?.some(({ restoredAtMs }) => restoredAtMs > startMs);
-    const content = mayBeEarlier ? { type, mayBeEarlier } : { type };
+    // A later one may still wait for its repair, without a line.
+    const others = mayBeEarlier ? state.unread.all.filter((one) => queueOf(one.incoming) === place.chat) : [];
+    const isPassed = others.every((one) => one.message !== message) && others.some(({ incoming: { place: other } }) =>
+        other.author === place.author && other.atMs > place.atMs && state.isSeen(other));
+    const content = mayBeEarlier ? { type, mayBeEarlier, isPassed } : { type };
     if (kind !== "CONTROL" && !(isEarly && state.isSeen(place))) state.show(place, content, message);
     else if (type === "waiting" && !kind) state.updates.push({ type: "keepPlace", place, about: message });
     if (type === "lost" && message) report(state, incoming, states.lost, message);

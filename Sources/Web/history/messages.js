@@ -74,8 +74,9 @@ export class Messages {
     }
 
     /** @param {Message} message Whether it has no line, and a later one of its author has. The account had it then. */
-    async #isPassed({ chat, author, atMs, message }) {
+    async #isPassed({ chat, author, atMs, message, content }) {
         if ((await this.#store.named(message, chat)).length > 0) return false;
+        if (content.isPassed) return true;
         const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([chat, 0], [chat, Infinity]), "prev");
         const later = await collect(cursor, 1, (one) =>
             one.author === author && one.message && !isPlaceholder(one) && one.atMs > atMs);

@@ -1,4 +1,6 @@
-"""A stranger takes a name that a loss has left free. Those who knew its holder were connected all the time."""
+"""What those who stay see of an account that a loss has taken, and of a stranger who takes its name."""
+
+import subprocess
 
 import pytest
 
@@ -18,6 +20,30 @@ def begin(service):
     service.wait_until_ready()
 
 
+def link(europe, asia):
+    begin(asia)
+    europe.operate("region", "link", peer_address(asia.nodes[0]), "--name", "asia", "--own-name", "europe", "--yes")
+    wait_until_linked(europe.nodes + asia.nodes)
+
+
+def test_a_listener_hears_of_a_message_whose_keys_went_with_its_author(own_network, roost, port):
+    with Service(roost, roost, port) as europe, Service(roost, roost, port + 10) as asia:
+        begin(europe)
+        link(europe, asia)
+        sign_up(europe, "ada").leave()
+        bob = sign_up(asia, "bob")
+        bob.write("ada", "Hello")
+        bob.has("ada", "Hello", "✓")
+        bob.leave()
+        asia.nodes[0].kill()
+        europe.operate("region", "unlink", "asia", "--yes")
+        errors = europe.folder / "errors.txt"
+        with errors.open("wb") as file:
+            listener = europe.enter_context(subprocess.Popen(europe.command("listen", device="ada"), stderr=file))
+        europe.callback(listener.kill)
+        wait_for("the warning", lambda: "bob> (waiting for this message)" in errors.read_text())
+
+
 @pytest.mark.needs("chromium")
 @pytest.mark.parametrize("loss", ["restore", "unlink"])
 def test_messages_to_the_next_holder_wait(own_network, roost, port, loss):
@@ -27,10 +53,7 @@ def test_messages_to_the_next_holder_wait(own_network, roost, port, loss):
         mira.open()
         mira.sign_up()
         if loss == "unlink":
-            begin(asia)
-            europe.operate(
-                "region", "link", peer_address(asia.nodes[0]), "--name", "asia", "--own-name", "europe", "--yes")
-            wait_until_linked(europe.nodes + asia.nodes)
+            link(europe, asia)
         back_up(europe, "without bob")
         bob = sign_up(asia if loss == "unlink" else europe, "bob")
         for reader in ada, mira:

@@ -1,9 +1,10 @@
 // How a device takes identities from backups and from answers. These tests need no node.
 
 import { followBlocks, learnBlocks, noteBlock } from "../../../Sources/Web/device/blocks.js";
-import { takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
+import { beginChecks, lossMark, takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
 import { agreeToPerson, takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
 import { forBackup, takeRecovery } from "../../../Sources/Web/device/recovery.js";
+import { keepUnread } from "../../../Sources/Web/device/repair.js";
 import { compose, sealDrafts } from "../../../Sources/Web/device/sending.js";
 import { State } from "../../../Sources/Web/device/state.js";
 import { trustOf } from "../../../Sources/Web/device/trust.js";
@@ -51,6 +52,32 @@ test("identities: a recovery warns of a new one, and believes only the receipts 
     same(records[0].loss, { reason: "newIdentity", readers: ["erin"] });
     await takeRecovery(state, { identity: new Uint8Array(32), contents: [], accepted: [], witnesses: [], renewed });
     same(state.updates.flatMap((/** @type {any} */ { message }) => message?.content.event.event ?? []), ["newIdentity"]);
+});
+
+test("identities: the next holder of a name that a loss has freed waits", async () => {
+    for (const [releasedAtMs, reason] of [[0, "goneBack"], [5, "newHolder"]]) {
+        const state = await newState();
+        await answer(state, await newIdentity());
+        state.link.lossMark = lossMark({ lostTimes: [{ restoredAtMs: 7 }] });
+        await takeFetchedKeys(state, "erin", { code: "UNKNOWN_USER" });
+        beginChecks(state);
+        same([...state.link.fetching.keys()], []);
+        await answer(state, await newIdentity(), Number(releasedAtMs));
+        compose(state, "erin", { type: "text", text: "Secret" });
+        same(trustOf(state).held.get("erin"), reason);
+    }
+});
+
+test("identities: a group's message from before the linking is passed if a later one was seen elsewhere", async () => {
+    const state = await newState();
+    state.changeSelf({ unlistedAtMs: 5, restores: [{ restoredAtMs: 9 }] });
+    state.isSeen = ({ atMs }) => atMs === 3;
+    for (const atMs of [3, 1, 4]) {
+        const incoming = { place: { chat: "~hens", author: "erin", atMs }, to: "~hens", kind: "", isEarly: atMs === 3 };
+        keepUnread(state, /** @type {any} */ (incoming), `${atMs}`);
+    }
+    same(state.updates.map((/** @type {any} */ { type, message }) => message?.content.isPassed ?? type),
+        ["keepPlace", true, false]);
 });
 
 test("identities: a recovery keeps the times of blocks, and dates a later one to the backup", async () => {

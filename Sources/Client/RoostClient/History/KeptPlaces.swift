@@ -3,12 +3,12 @@ import GRDB
 import RoostEncryption
 
 /// Ids for messages that have no line while they wait for their repair. The history is ordered by id.
-struct KeptPlaces {
+package struct KeptPlaces {
     private let history: History
 
-    init(_ history: History) { self.history = history }
+    package init(_ history: History) { self.history = history }
 
-    func keep(_ hash: MessageID, _ arrival: Arrival) throws {
+    package func keep(_ hash: MessageID, _ arrival: Arrival) throws {
         // SQLite gives out only ids above this counter, and adds its row with the first message.
         if try history.run("UPDATE sqlite_sequence SET seq = seq + 1 WHERE name = 'message'") == 0 {
             try history.run("INSERT INTO sqlite_sequence VALUES ('message', 1)")

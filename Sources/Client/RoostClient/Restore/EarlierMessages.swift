@@ -65,11 +65,28 @@ struct EarlierMessages {
             SELECT 1 FROM message WHERE conversation = ? AND author = ? AND time > ?
             AND +hash IN (SELECT hash FROM payload) LIMIT 1
             """
-        guard Address(arrival.conversation)?.isGroup == true, let start = try start(), arrival.time < start,
-            try Restores(history).hasOne(after: start), try !isKnown(hash, arrival),
+        guard try mayComeAgain(arrival), try !isKnown(hash, arrival),
             try !history.rows(later, [arrival.conversation, arrival.author, arrival.time]).isEmpty
         else { return }
         try history.setValue(true, named: name(hash, arrival))
+    }
+
+    /// The same if the later one opens only afterwards, in a place that was kept above the line of the earlier one.
+    func dropWaiting(below id: RoostClient.Message.ID, _ arrival: Arrival) throws {
+        guard try mayComeAgain(arrival) else { return }
+        let sql: String = """
+            SELECT id, hash FROM message WHERE id > ? AND +conversation = ? AND author = ? AND time < ?
+            AND hash IS NOT NULL AND +hash NOT IN (SELECT hash FROM payload)
+            """
+        for row in try history.rows(sql, [id, arrival.conversation, arrival.author, arrival.time]) {
+            if let hash = MessageID(column: row["hash"]) { try history.setValue(true, named: name(hash, arrival)) }
+            try history.remove([row["id"]], from: arrival.conversation)
+        }
+    }
+
+    private func mayComeAgain(_ arrival: Arrival) throws -> Bool {
+        guard Address(arrival.conversation)?.isGroup == true, let start = try start() else { return false }
+        return try arrival.time < start && Restores(history).hasOne(after: start)
     }
 
     /// When the device was linked, by the nodes' clock.

@@ -82,8 +82,10 @@ struct Listener {
         guard messagesLeft > 0 else { return }
         if let note = message.note ?? note {
             try await write(note, message)
-        } else if message.body != .waiting {
-            // A message that cannot be decrypted yet comes again.
+        } else if message.body == .waiting {
+            // It comes again when it opens. Giving it up takes hours.
+            Output.warning(try await ShownMessage(message, of: client).plainText)
+        } else {
             try await write("message", message)
             messagesLeft -= 1
         }

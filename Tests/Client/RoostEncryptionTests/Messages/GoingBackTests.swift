@@ -70,6 +70,32 @@ import Testing
         try expectWaitUntilAgreed(on: alice)
     }
 
+    @Test(arguments: [false, true])
+    func `the next holder of a name that a restore has freed waits`(isReleased: Bool) throws {
+        try write(.text("to the first"), from: alice)
+        var questions = 0
+        alice.lie = { [erin] request in
+            guard case .fetchKeys(erin, _) = request else { return nil }
+            questions += 1
+            return .refused(code: "UNKNOWN_USER", text: "")
+        }
+        server.restoredAt = 1000
+        for _ in 0..<2 { try server.restart(alice) }
+        #expect(questions == 1)
+        let stranger = try beginIdentity()
+        alice.lie = { [server, erin] request in
+            guard case .fetchKeys(erin, let from) = request, let chain = server.chains[erin],
+                case .keys(var answer) = server.keys(chain, from: from)
+            else { return nil }
+            answer.releasedAt = isReleased ? 1_900_000_000_000 : 0
+            return .keys(answer)
+        }
+        try server.send(secret, from: alice, to: Address(erin))
+        try server.wait(seconds: 15)
+        #expect(stranger.shown.isEmpty)
+        #expect(alice.session.hasNewHolder(erin) == isReleased && alice.session.hasGoneBack(erin) != isReleased)
+    }
+
     @Test func `the former holder cannot end the wait with a new identity`() throws {
         try beginIdentity()
         try write(.text("to the second"), from: alice)
