@@ -13,8 +13,8 @@ public enum RestoreMutant: String, CaseIterable, Sendable {
     case linkedOneWay = "linked-one-way"
     /// A sender that is ahead keeps its stream.
     case streamKept = "stream-kept"
-    /// A receipt also counts the next message as delivered, as if the cluster took a lost one for stored.
-    case lostIsDelivered = "lost-is-delivered"
+    /// A receipt also counts the next message as delivered.
+    case receiptAhead = "receipt-ahead"
     /// A member's position on the new stream covers the old one.
     case positionCoversLost = "position-covers-lost"
 
@@ -24,7 +24,7 @@ public enum RestoreMutant: String, CaseIterable, Sendable {
         case (.streamKept, .error(var error)) where error.code == .sequenceGap:
             error.expected = error.number
             return .error(error)
-        case (.lostIsDelivered, .receipt(var receipt)):
+        case (.receiptAhead, .receipt(var receipt)):
             receipt.deliveredUpTo = receipt.deliveredUpTo.next
             return .receipt(receipt)
         case (.positionCoversLost, .groupReceipt(let group, var progress)):

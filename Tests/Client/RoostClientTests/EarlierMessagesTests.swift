@@ -53,7 +53,8 @@ struct EarlierMessagesTests {
         #expect(try history.texts() == shown)
     }
 
-    @Test func `it also skips one if the later message still waits in a kept place`() throws {
+    @Test(arguments: [[1, 4], [1, 3, 4]])
+    func `it also skips one if the later message still waits in a kept place`(waiting: [Int]) throws {
         let (history, group) = (try TestHistory(), TestHistory.group)
         let hashes = (0...4).map { _ in MessageID.random() }
         let arrivals = (0...4).map { history.arrival(in: group, minute: UInt64($0)) }
@@ -61,9 +62,10 @@ struct EarlierMessagesTests {
             try $0.setValue(history.now + 5 * 60_000, named: "unlistedAt")
             try $0.setValue([["start": 1, "end": history.now + 9 * 60_000, "generation": 1]], named: "lostTimes")
             try KeptPlaces($0).keep(hashes[3], arrivals[3])
-            for minute in [1, 4] { try $0.receive(entry: .waiting, hash: hashes[minute], arrivals[minute]) }
+            try $0.receive(entry: .unreadable, hash: hashes[0], arrivals[0])
+            for minute in waiting { try $0.receive(entry: .waiting, hash: hashes[minute], arrivals[minute]) }
             for minute in [3, 1, 4] { try $0.receive(.text("\(minute)"), hash: hashes[minute], arrivals[minute]) }
         }
-        #expect(try history.texts() == ["3", "4"])
+        #expect(try history.messages().map(\.body) == [.text("3"), .unreadable, .text("4")])
     }
 }

@@ -32,7 +32,7 @@ struct RestoreTests {
             case .openedEarly: (.clientRules, 4)
             case .streamKept: (.liveness, 4)
             case .linkedOneWay: (.liveness, 6)
-            case .lostIsDelivered: (.watermark, 4)
+            case .receiptAhead: (.watermark, 4)
             case .groupsRepeatNumbers, .positionCoversLost: (.watermark, 6)
             }
         let isNoticed = (first...100).contains { seed in

@@ -71,13 +71,14 @@ test("identities: the next holder of a name that a loss has freed waits", async 
 test("identities: a group's message from before the linking is passed if a later one was seen elsewhere", async () => {
     const state = await newState();
     state.changeSelf({ unlistedAtMs: 5, restores: [{ restoredAtMs: 9 }] });
-    state.isSeen = ({ atMs }) => atMs === 3;
-    for (const atMs of [3, 1, 4]) {
-        const incoming = { place: { chat: "~hens", author: "erin", atMs }, to: "~hens", kind: "", isEarly: atMs === 3 };
+    state.isSeen = ({ atMs }) => atMs === 2 || atMs === 3;
+    for (const atMs of [2, 3, 1, 2, 4]) {
+        const isEarly = state.unread.size < 2;
+        const incoming = { place: { chat: "~hens", author: "erin", atMs }, to: "~hens", kind: "", isEarly };
         keepUnread(state, /** @type {any} */ (incoming), `${atMs}`);
     }
     same(state.updates.map((/** @type {any} */ { type, message }) => message?.content.isPassed ?? type),
-        ["keepPlace", true, false]);
+        ["keepPlace", "keepPlace", true, false, false]);
 });
 
 test("identities: a recovery keeps the times of blocks, and dates a later one to the backup", async () => {

@@ -77,7 +77,8 @@ if (typeof document !== "undefined") {
     test("a later device skips what a restored group hands out again", () => withDatabase(async (database) => {
         const again = (/** @type {number} */ n) => received(n, { type: "waiting", mayBeEarlier: true }, { atMs: n });
         await save(database, [again(2), received(3, undefined, { atMs: 3 }), ...[1, 2, 4].map(again)]);
-        await save(database, [1, 2, 4].map((n) => received(n)));
+        await save(database, received(5, { type: "waiting", mayBeEarlier: true, isPassed: true }, { atMs: 5 }));
+        await save(database, [1, 2, 4, 5].map((n) => received(n)));
         same(await texts(database), [2, 3, 4].map((n) => `message ${n}`));
     }));
 

@@ -47,7 +47,7 @@ extension History {
         let isUnread = isNew && arrival.author != user && isMessage
         let id = try placeholder ?? insert(hash: hash, arrival)
         try fill(id, with: body, content, isUnread: isUnread)
-        if placeholder == nil { try EarlierMessages(self).dropWaiting(below: id, arrival) }
+        try EarlierMessages(self).dropWaiting(below: id, arrival)
         try rule.follow(content, arrival)
         if isBarred { try rule.mark(id) }
         if !isUnread { try startLifetime(of: id) }

@@ -75,10 +75,10 @@ struct EarlierMessages {
     func dropWaiting(below id: RoostClient.Message.ID, _ arrival: Arrival) throws {
         guard try mayComeAgain(arrival) else { return }
         let sql: String = """
-            SELECT id, hash FROM message WHERE id > ? AND +conversation = ? AND author = ? AND time < ?
-            AND hash IS NOT NULL AND +hash NOT IN (SELECT hash FROM payload)
+            SELECT id, hash FROM message WHERE id > ? AND +conversation = ? AND author = ? AND time < ? AND body = ?
             """
-        for row in try history.rows(sql, [id, arrival.conversation, arrival.author, arrival.time]) {
+        let waiting: Data = try History.json(RoostClient.Message.Body.waiting)
+        for row in try history.rows(sql, [id, arrival.conversation, arrival.author, arrival.time, waiting]) {
             if let hash = MessageID(column: row["hash"]) { try history.setValue(true, named: name(hash, arrival)) }
             try history.remove([row["id"]], from: arrival.conversation)
         }
