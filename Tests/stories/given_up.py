@@ -64,6 +64,8 @@ def close(model, region):
         account.forget("reset link")
         if account.former_homes and account.state == "released" and model.holder(account.name) is account:
             account.state = "unknown"
+    # Devices cannot tell this unlink from a loss, so an identity that they first see after it waits for trust.
+    model.has_gone_back = True
 
 
 def restore(model, region):
