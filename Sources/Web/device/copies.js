@@ -41,7 +41,7 @@ export function formerMembers(state, { to, readers, latecomers = [] }) {
 export async function admit(state, { id, to, json, turn, seed, aheadOf }, users, compare) {
     // A server can answer `STALE_KEYS` and still deliver, so what people see keeps its id then too.
     const fits = seed && (turn || !isControl(readContent(json).type))
-        && ["same", "older"].includes(await compare(seed.view));
+        && (!seed.view || ["same", "older"].includes(await compare(seed.view)));
     if (turn !== "again") return fits ? { seed } : {};
     const copy = state.copies.get(id);
     for (const user of copy ? formerMembers(state, copy) : []) {

@@ -1,4 +1,4 @@
-import { contentBytesMax, writeContent } from "../encryption/content.js";
+import { contentBytesMax, isControl, writeContent } from "../encryption/content.js";
 
 // Messages that wait to be encrypted.
 
@@ -21,7 +21,9 @@ export function write(state, to, content, options) {
     // The messages of a full outbox still need their keys.
     if (json.length > contentBytesMax || state.drafts.size >= (options ? 2 : 1) * draftsMax) return undefined;
     const id = state.takeId();
-    state.drafts.set(id, { ...options, id, to, json });
+    // A database that is restored with this draft then repeats its id.
+    const seeded = isControl(content.type) ? {} : { seed: { key: state.random.bytes(32) } };
+    state.drafts.set(id, { ...options, ...seeded, id, to, json });
     return id;
 }
 

@@ -37,7 +37,7 @@ export const inParts = (items, size) =>
  * @property {boolean} [isForgotten] It has left the history, so no copy is kept.
  * @property {number[]} [aheadOf] It is a `second turn`, which names these copies.
  * @property {number} [version] Of the member list that this device must know first.
- * @property {Seed} [seed] Of its latest payload.
+ * @property {Seed} [seed] Of its latest payload, or for the first one.
  * @property {"unconfirmed" | "again"} [turn] Readers may have it from before a restore, so it keeps its id. It was
  *     posted and no `sent` came, or it was `sent` and comes from its copy.
  * @property {{ message: string, readers: string[], latecomers?: string[], leftOut?: string[] }} [posted] What the

@@ -1,7 +1,7 @@
 import { formats, openKey, sealKey } from "./body.js";
 import { join, Reader, toHex, u32, u8 } from "./bytes.js";
 import { openContent } from "./content.js";
-import { checkPayloadLength, messageId, openPayload, sealPayload } from "./payload.js";
+import { checkPayloadLength, messageId, openPayload, sealPayload, seedFor } from "./payload.js";
 import { checkSignature, sha256, sign } from "./primitives.js";
 import { chainMax, chainStep } from "./ratchet.js";
 import { Refused } from "./refused.js";
@@ -27,7 +27,7 @@ export async function sealGroupMessage({ own, chain, members, senderKey, content
     if (!members.agreed) throw new Refused("members", "nobody who is trusted has confirmed the member list yet");
     const { n } = senderKey.key;
     if (n >= chainMax) throw new Refused("session", "this sender key is used up: make a new one");
-    const seed = kept ?? { view: await viewOfMembers(chain, members), key: random.bytes(32) };
+    const seed = await seedFor(kept, await viewOfMembers(chain, members), random);
     const address = { from: own.user, device: own.device, to: members.group };
     const payload = await sealPayload(seed.key, address, seed.view, content);
     const step = await chainStep(senderKey.key.chain);

@@ -4,7 +4,7 @@ import { writerKeys } from "./chain.js";
 import { withSessions } from "./contact.js";
 import { openContent } from "./content.js";
 import { acceptSession, beginSession, readOpening } from "./handshake.js";
-import { messageId, openPayload, sealPayload } from "./payload.js";
+import { messageId, openPayload, sealPayload, seedFor } from "./payload.js";
 import { readPrekey, withSession } from "./prekey.js";
 import { keyFor, nextToSend, readHeader } from "./ratchet.js";
 import { Refused } from "./refused.js";
@@ -47,7 +47,7 @@ export async function sealMessage(message) {
     const { own, to, contacts, prekeys, content, nowMs, random, only, members, renew, divides } = message;
     const { chain } = contactOf(contacts, own.user);
     const view = await (members ? viewOfMembers(chain, members) : viewOfChains(chain, contactOf(contacts, to).chain));
-    const seed = message.seed ?? { key: random.bytes(32), view };
+    const seed = await seedFor(message.seed, view, random);
     const address = { from: own.user, device: own.device, to };
     const payload = await sealPayload(seed.key, address, seed.view, content);
     /** @type {Map<string, Contact>} */

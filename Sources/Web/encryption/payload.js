@@ -1,5 +1,5 @@
 import { join, Reader, text, u32, u64 } from "./bytes.js";
-import { seal, sha256, unseal } from "./primitives.js";
+import { hmac, seal, sha256, unseal } from "./primitives.js";
 import { Refused } from "./refused.js";
 
 // Layer 5: the payload. It is encrypted once, under a random key, and is the same for all readers.
@@ -84,7 +84,18 @@ export const messageId = async (payload) => (await sha256(payload)).slice(0, 16)
 
 /**
  * With the same content and address, a seed gives the same payload again, and so the same id. It must never seal
- * anything else, because the nonce is fixed.
+ * anything else, because the nonce is fixed. Until the first encryption it has no view, and only derives other keys.
  *
- * @typedef {{ key: Uint8Array, view: View }} Seed
+ * @typedef {{ key: Uint8Array, view?: View }} Seed
  */
+
+/**
+ * @param {Seed | undefined} kept
+ * @param {View} view The present one.
+ * @param {import("./randomness.js").Randomness} random
+ * @returns {Promise<Required<Seed>>}
+ */
+export async function seedFor(kept, view, random) {
+    if (kept?.view) return { key: kept.key, view: kept.view };
+    return { key: kept ? await hmac(kept.key, encodeView(view)) : random.bytes(32), view };
+}

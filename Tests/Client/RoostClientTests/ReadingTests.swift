@@ -39,6 +39,13 @@ struct ReadingTests {
         #expect(try history.run { try $0.markRead("bob").isEmpty })
     }
 
+    @Test func `a control message is read only with the next one that shows`() throws {
+        try history.receive(.lifetimes([]))
+        #expect(try history.run { try $0.markRead("bob").isEmpty })
+        try history.receive(.text("2"))
+        #expect(try history.run { try $0.markRead("bob").map(\.number) } == [2])
+    }
+
     @Test func `a read mark of another device may overtake the messages`() throws {
         try history.receive(.text("1"))
         try history.run { try $0.readElsewhere(.init(sender: "bob", key: TestHistory.key, number: 2)) }

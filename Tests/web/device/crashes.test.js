@@ -59,6 +59,29 @@ scenario("a device that was restored from a backup can be read at once", async (
     same([bob.texts.slice(3), bob.got("waiting")], [["four", "five"], []]);
 });
 
+scenario("a text that a restored database encrypts again keeps its id", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    const { group } = await alice.commands.createGroup("hens", [bob.name]);
+    for (const to of [bob.name, group]) await tell(alice, to, `first to ${to}`, bob);
+    await rest(alice, bob);
+    await alice.close();
+    alice.forgeFrame = (frame) => Object.keys(frame).forEach((kind) => delete frame[kind]);
+    await alice.start();
+    for (const to of [bob.name, bob.name, group]) alice.say(to, "ok");
+    await until("the texts are saved", () => alice.updates.filter(({ type }) => type === "done").length === 5);
+    await alice.close();
+    const backup = structuredClone(alice.records);
+    const ids = () => bob.got("text").filter(({ content }) => content.text === "ok").map(({ message }) => message);
+    alice.forgeFrame = () => {};
+    await alice.start();
+    await until("the texts arrive", () => ids().length === 3);
+    await alice.close();
+    alice.records = backup;
+    await alice.start();
+    for (const to of [bob.name, group]) await tell(alice, to, `last to ${to}`, bob);
+    same(new Set(ids()).size, 3);
+}, { hasFaults: true });
+
 scenario("600 messages arrive once and in order while the node is killed 3 times", async () => {
     const people = await signUp("alice", "bob");
     const [alice, bob] = people;

@@ -38,7 +38,7 @@ struct Draft: Equatable, Sendable {
     /// To a group: the version of the member list that this device must know first.
     var version: UInt32 = 0
     var posted: Posted?
-    /// Of the latest payload, if the draft is composed.
+    /// Of the latest payload, or for the first one, if the draft is composed.
     var seed: PayloadSeed?
     var turn: Turn = .first
 
@@ -63,7 +63,7 @@ struct Draft: Equatable, Sendable {
     /// The seed to use again. Readers would raise an alarm for a view that no longer `fits`.
     /// A server can answer `STALE_KEYS` and still deliver, so what people see keeps its id then too.
     func keptSeed(if fits: (ChainView) -> Bool) -> PayloadSeed? {
-        seed.flatMap { (turn != .first || !isControl) && fits($0.view) ? $0 : nil }
+        seed.flatMap { (turn != .first || !isControl) && $0.view.map(fits) != false ? $0 : nil }
     }
 
     /// New members may ask for a message that is on its way for the first time.

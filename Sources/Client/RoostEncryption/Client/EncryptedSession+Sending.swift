@@ -22,7 +22,7 @@ extension EncryptedSession {
         }
         guard address.user != nil || address.isGroup else { throw Refused(.format, "this is no user and no group") }
         guard drafts.count < EncryptedSession.draftsMax else { return nil }
-        let id = append(json, content, to: address)
+        let id = append(json, content, to: address, seed: content.isControl ? nil : .init(view: nil, random: &random))
         if let user = address.user {
             changePerson(user) {
                 $0.isAccepted = true
@@ -60,14 +60,14 @@ extension EncryptedSession {
 
     @discardableResult
     private mutating func append(
-        _ json: [UInt8], _ content: Content, to address: Address, only: [DeviceID]? = nil, renews: Bool = false
+        _ json: [UInt8], _ content: Content, to address: Address, only: [DeviceID]? = nil, renews: Bool = false,
+        seed: PayloadSeed? = nil
     ) -> DraftID {
         let id = takeID()
         drafts.append(
             Draft(
                 id: id, to: address, only: only, renews: renews, content: SecretBytes(json),
-                isControl: content.isControl,
-                lifetimeSeconds: content.lifetimeSeconds))
+                isControl: content.isControl, lifetimeSeconds: content.lifetimeSeconds, seed: seed))
         changes.insert(.draft(id))
         return id
     }

@@ -58,9 +58,9 @@ extension KeyStore {
         }
         guard var senderKey = keyring.ownKey else { throw Refused(.session, "prepare a sender key first") }
         let view = view(of: members)
-        let seed: PayloadSeed = seed ?? PayloadSeed(key: SecretBytes(random.bytes(32)), view: view)
+        var seed: PayloadSeed = seed ?? PayloadSeed(view: view, random: &random)
         let route = Route(from: own.user, device: own.device, to: group)
-        let payload = seed.payload(content, route: route)
+        let payload = seed.payload(content, route: route, current: view)
         let body = try GroupBody(payload, payloadKey: seed.key, senderKey: &senderKey)
         let readers = senderKey.holders.sorted()
         self[group]?.ownKey = senderKey

@@ -75,9 +75,9 @@ extension KeyStore {
         random: inout some Randomness
     ) throws(Refused) -> Sealed {
         var next = self
-        let seed: PayloadSeed = seed ?? PayloadSeed(key: SecretBytes(random.bytes(32)), view: view)
+        var seed: PayloadSeed = seed ?? PayloadSeed(view: view, random: &random)
         let route = Route(from: own.user, device: own.device, to: address)
-        let payload = seed.payload(content, route: route)
+        let payload = seed.payload(content, route: route, current: view)
         var slots: [KeySlot] = []
         var readers: [Reader] = []
         for reader in wanted {

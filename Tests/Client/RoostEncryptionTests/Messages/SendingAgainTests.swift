@@ -61,6 +61,21 @@ import Testing
         #expect(contents.map(\.isControl) == [true, false])
     }
 
+    @Test(arguments: [false, true])
+    func `a text that a restored database encrypts again keeps its id`(isInGroup: Bool) throws {
+        let chat = isInGroup ? server.address : Address(bob.user)
+        alice.session.disconnected()
+        for _ in 0..<2 { try server.send(.text("ok"), from: alice, to: chat) }
+        let backup = alice.records
+        let ids = try (0..<2).map { _ in
+            alice.records = backup
+            try server.restart(alice) {}
+            try server.wait(seconds: 1)
+            return alice.session.keptMessages.filter { $0.content == .text("ok") }.map(\.id)
+        }
+        #expect(Set(ids[0]).count == 2 && Set(ids[0]) == Set(ids[1]))
+    }
+
     @Test func `only the own account tells of blocks`() throws {
         let blocks = Content.blocks(BlockTimes().noting("carol", isBlocked: true, at: 1))
         #expect(Content(try blocks.json()) == blocks)
