@@ -4,13 +4,14 @@ import { joinBody, makeSlot } from "../../../Sources/Web/encryption/body.js";
 import { join, text, u32, u64 } from "../../../Sources/Web/encryption/bytes.js";
 import { writeContent } from "../../../Sources/Web/encryption/content.js";
 import { beginSession } from "../../../Sources/Web/encryption/handshake.js";
-import { sealPayload } from "../../../Sources/Web/encryption/payload.js";
+import { sealPayload, seedFor } from "../../../Sources/Web/encryption/payload.js";
 import { createPrekey, readPrekey } from "../../../Sources/Web/encryption/prekey.js";
 import { agreementPublic, sign } from "../../../Sources/Web/encryption/primitives.js";
 import { systemRandomness as random } from "../../../Sources/Web/encryption/randomness.js";
 import { keyFor, nextToSend } from "../../../Sources/Web/encryption/ratchet.js";
 import { viewOfChains } from "../../../Sources/Web/encryption/views.js";
 import { describe, holds, refuses, same, test } from "../suite.js";
+import { load } from "../vectors.js";
 import { Client, dice, say, twoPeople } from "./client.js";
 
 const day = 24 * 3600 * 1000;
@@ -355,4 +356,13 @@ test("everything arrives once, in random order, with losses, between several dev
         }
         holds(read > 40, `${read} messages were read`);
     }
+});
+
+test("a stored draft has one key for each view, and keeps it once it is sealed", async () => {
+    const stored = { key: Uint8Array.from((await load("../released/records/browser-draft")).seed.key) };
+    const [one, other] = [1, 2].map((own) => ({ own, other: 1, hash: new Uint8Array(16) }));
+    const first = await seedFor(stored, one, random);
+    same([await seedFor(stored, one, random), await seedFor(first, other, random)], [first, first]);
+    const keys = [stored, first, await seedFor(stored, other, random)].map(({ key }) => `${key}`);
+    same(new Set(keys).size, 3);
 });

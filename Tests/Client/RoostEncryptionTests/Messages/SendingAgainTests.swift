@@ -188,6 +188,14 @@ import Testing
         #expect(session.repeatCount == 1 && session.keptMessages.contains { $0.content == .text("lost") })
     }
 
+    @Test func `the first format of a draft without a view is sent`() throws {
+        let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
+        alice.records[.draft(2)] = Array(
+            try Data(contentsOf: tests.appending(path: "released/records/draft-without-view")))
+        try server.restart(alice)
+        #expect(bob.shown.last == .text("unsent"))
+    }
+
     @Test(arguments: [
         "copy-with-latecomer", "draft-with-latecomer", "copy-with-left-out", "draft-with-left-out", "copy-with-note",
     ])
