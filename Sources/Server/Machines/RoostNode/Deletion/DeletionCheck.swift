@@ -8,9 +8,10 @@ import RoostServerCore
 struct DeletionCheck: Sendable {
     /// The pause between two passes over the slots. They run only while there is something to check.
     private static let interval = TimeSpan.seconds(1)
-    /// A pass takes this many slots at a time. So more load makes the questions longer, not more.
-    private static let portion: Int = 16
-    private static let portionPause: TimeSpan = .milliseconds(30)
+    /// A pass pauses this long for each slot. So more load makes the questions longer, not more.
+    private static let slotPause: TimeSpan = .milliseconds(2)
+    /// A portion ends with this many slots or accounts. Each wakes two nodes and their logs, and holds up messages.
+    private static let portionMax: (slots: Int, accounts: Int) = (64, 256)
     /// How long to wait for answers. Then the question is repeated, together with new accounts.
     private static let retryInterval = TimeSpan.seconds(2)
     /// Maximum number of accounts in one question.
@@ -85,11 +86,13 @@ struct DeletionCheck: Sendable {
         }
         let asked = Set(questions.values.map(\.slot))
         if pass.isEmpty { pass = replica.slotsToCheck[...] }
-        for slot in pass.prefix(DeletionCheck.portion) where !asked.contains(slot) && ring.contains(slot) {
-            ask(about: slot, ring, &registers, &view, &replica, now: now, into: &actions)
+        var (left, end): ((slots: Int, accounts: Int), Instant) = (DeletionCheck.portionMax, now)
+        while left.slots > 0, left.accounts > 0, let slot = pass.popFirst() {
+            (left.slots, end) = (left.slots - 1, end + DeletionCheck.slotPause)
+            guard !asked.contains(slot), ring.contains(slot) else { continue }
+            left.accounts -= ask(about: slot, ring, &registers, &view, &replica, now: now, into: &actions)
         }
-        pass = pass.dropFirst(DeletionCheck.portion)
-        if !pass.isEmpty { nextDeadline = now + DeletionCheck.portionPause }
+        if !pass.isEmpty { nextDeadline = end }
         if !replica.hasUncheckedUsers, questions.isEmpty { mismatches = [:] }
     }
 
@@ -132,22 +135,23 @@ struct DeletionCheck: Sendable {
 
     // MARK: Questions
 
+    /// Returns the number of accounts in the question.
     private mutating func ask(
         about slot: Slot, _ ring: RingTable, _ registers: inout RegisterOperations, _ view: inout GatewayView,
         _ replica: inout ReplicaMachine, now: Instant, into actions: inout [ShardAction]
-    ) {
+    ) -> Int {
         let owners = ring.owners(of: slot)
         // The lost part of a damaged slot may contain a newer device list.
-        guard let place = owners.firstIndex(of: node), !replica.isQuarantined(slot) else { return }
+        guard let place = owners.firstIndex(of: node), !replica.isQuarantined(slot) else { return 0 }
         let (accounts, unsure) = replica.takeUncheckedUsers(of: slot, atMost: DeletionCheck.accountsMax) { user in
             mismatches[user]?.isDeciding != true
         }
         for user in unsure { noteMismatch(user, place: place, &registers, &view, now: now, into: &actions) }
-        guard !accounts.isEmpty else { return }
+        guard !accounts.isEmpty else { return 0 }
         let own: UInt8 = 1 << UInt8(place)
         guard !owners.isQuorum(own) else {
             for account in accounts { replica.confirmed(account, into: &actions) }
-            return
+            return accounts.count
         }
         lastToken = lastToken.next
         let token = lastToken
@@ -164,6 +168,7 @@ struct DeletionCheck: Sendable {
         questions[token] = Question(
             slot: slot, owners: owners, accounts: accounts, agreeing: accounts.map { _ in own }, answered: own,
             asked: asked, until: now + DeletionCheck.retryInterval)
+        return accounts.count
     }
 
     /// Ends a question and queues its unconfirmed accounts again. If a majority has answered but disagrees, the account
