@@ -104,6 +104,10 @@ def arrivals(world):
             yield Finding("a device connects", device.name)
     for message in model.messages:
         is_new = message.time == model.now - 1
+        if model.silent == message.chat.home and mark(world, message) == "…" and is_watched(world, message):
+            for device in devices_ever(world, message.author):
+                if (line := device.line(message.text)) and line.mark == "✓" and not message.at_risk:
+                    yield Finding("no tick of a message is false", f"{device.name} has {message.text} ✓")
         # A sender may need the keys of all readers.
         if not (message.due or is_new) or model.silent in [each.home for each in (message.chat, *message.allowed)]:
             continue

@@ -29,6 +29,10 @@ package enum GatewayCall: Sendable {
         package var request: ReplicaRequest.Replicate
         /// A second call for the same batch keeps this deadline.
         let deadline: Instant
+        /// The messages that go to the sender's other devices when this mailbox has them.
+        var uncopied: [OutboundMessage] = []
+        /// Of a copy: how far its stream is once it is stored.
+        var copiedUpTo: StreamNumber = 0
     }
 
     /// What to do with the owners' knowledge of a stream.
@@ -76,15 +80,6 @@ package enum GatewayCall: Sendable {
             return question.request(token: token).kind
         case .gap(let gap, _):
             return .closeGap(.init(token: token, gap: gap, isFinal: false))
-        }
-    }
-
-    /// Whether the call works on the current batch of this stream.
-    func isOfBatch(_ key: OutboundKey, of session: GatewayToken) -> Bool {
-        switch self {
-        case .batch(let batch): batch.session == session && batch.key == key
-        case .question(.copyTop(let copied, _), let asker): asker.session == session && copied == key
-        case .question, .fetch, .mailbox, .gap: false
         }
     }
 }

@@ -93,13 +93,22 @@ extension GatewayMachine {
             if let need = batch.need(after: answers, now: now) {
                 return meet(need, of: batch.session, now: now, into: &actions)
             }
+            // A client that has gone may never retry, so its copy goes on without it.
+            if let question = batch.copyTop, sessions.index(forKey: batch.session) == nil {
+                return call(.question(question, batch.asker), now: now, into: &actions)
+            }
             advance(batch.session, now: now, into: &actions) { session, _, output in
-                if session.batches.stored(batch.key) { session.machine.batchSent(batch.key, into: &output) }
+                if let copy = session.batches.stored(batch, now: now) { return copy }
+                session.machine.batchSent(batch.key, into: &output)
                 return nil
             }
         case .question(let purpose, let asker):
-            guard sessions.index(forKey: asker.session) != nil else { return }
             let facts = answers.accepted.map(\.answer).facts
+            guard sessions.index(forKey: asker.session) != nil else {
+                guard case .copyTop(let key, let batch) = purpose, answers.end == .reached else { return }
+                let copy: SessionNeed = .copy(batch, of: key, after: facts, by: asker, view, now: now)
+                return meet(copy, of: asker.session, now: now, into: &actions)
+            }
             let error: ErrorFrame? =
                 answers.end == .reached
                 ? contactLimits.refusal(of: purpose, facts, by: asker.user, now: now)

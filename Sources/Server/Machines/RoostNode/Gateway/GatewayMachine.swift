@@ -223,9 +223,6 @@ struct GatewayMachine: Sendable {
         case .open(let key): call(.question(.open(key), asker), now: now, into: &actions)
         case .query(let id, let key): call(.question(.queryHeld(id: id, key), asker), now: now, into: &actions)
         case .replicate(let key, let batch):
-            if let copy = sessions.values[index].batches.beginCopy(batch, of: key, by: asker, now: now) {
-                meet(copy, of: session, now: now, into: &actions)
-            }
             let need: SessionNeed = sessions.values[index].batches.send(batch, of: key, by: asker, now: now)
             meet(need, of: session, now: now, into: &actions)
         case .acknowledge(let key, let upTo, let sender):
@@ -256,9 +253,6 @@ struct GatewayMachine: Sendable {
             if let asker = sessions.asker(session) { call(.question(purpose, asker), now: now, into: &actions) }
         case .send(let batch): call(.batch(batch), now: now, into: &actions)
         case .fail(let key, let text, let code, let number):
-            if sessions[session]?.batches.giveUp(key) == true {
-                for token in calls.tokens(where: { $0.isOfBatch(key, of: session) }) { calls.cancel(token) }
-            }
             step(session, now: now, into: &actions) { $0.streamFailed(key, .init(code, text), at: number, into: &$1) }
         case .read(let key, let read):
             registers.read(key, for: .session(session, read), &view, now: now, into: &actions)

@@ -299,7 +299,7 @@ extension SessionMachine {
     ) {
         _ = takeLateRetries(of: key)
         let isNumberedHere = ownStreams[key.to] == key.stream
-        // A batch and its copy for the user's other devices can both fail. The stream must stay failed.
+        // A stream that has failed must stay so.
         guard outbound[key]?.hasFailed == false, var stream = removeOutbound(key) else { return }
         var numbers: [StreamNumber] = []
         if case .sending(let upTo, let messages, let bytes) = stream.state {

@@ -43,14 +43,7 @@ extension GatewaySession {
             let upTo = max(facts.deliveredUpTo, facts.watermark)
             machine.membershipEnded(key, orderedUpTo: upTo, GatewayReply.Refusal.notAMember.text, into: &output)
         case .copyTop(let key, let batch):
-            guard batches.isCopying(key) else { return nil }
-            // A backup may have saved the copies before the originals. A floor would drop the copies that wait.
-            if view.restoration(of: asker.user) != nil, facts.watermark < facts.top,
-                facts.top.next < batch.first?.number ?? 0
-            {
-                return .fail(key, "a restore has lost a part of this stream: begin a new one", code: .sequenceReused)
-            }
-            return batches.copy(batch, of: key, after: facts.top, by: asker, now: now)
+            return .copy(batch, of: key, after: facts, by: asker, view, now: now)
         }
         return nil
     }
@@ -72,7 +65,7 @@ extension GatewaySession {
             // loses it. The next one covers it: receipts are maxima.
             if isTimeout { machine.checkRead(key, upTo: upTo, from: sender, now: now, into: &output) }
         case .copyTop(let key, _):
-            if batches.isCopying(key) { return .fail(key, error.text) }
+            return .fail(key, error.text)
         }
         return nil
     }

@@ -8,16 +8,15 @@ import RoostSession
 /// Addresses a session's batches. One counts as `sent` when a majority of the owners of each of its mailboxes has it on
 /// disk.
 ///
-/// If the account has other devices, each batch also goes to the user's own mailbox, on a separate stream
-/// (``StreamKey/copy(of:to:stream:)``) with the same numbers. Copying starts with the first batch after another device
-/// has joined the account, so the copy's stream may begin in the middle. The batch then says which numbers were never
-/// part of it. To know that, the session asks the owners once how far the copy is.
+/// If the account has other devices, each batch then goes to the user's own mailbox, on a separate stream
+/// (``StreamKey/copy(of:to:stream:)``) with the same numbers. Those devices show a copy as sent, so it waits until the
+/// recipient's mailbox has the batch. Copying starts with the first batch after another device has joined the account,
+/// so the copy's stream may begin in the middle. The batch then says which numbers were never part of it. To know that,
+/// the session asks the owners once how far the copy is.
 package struct SessionBatches: Sendable {
     private var hasOtherDevices: Bool = false
-    /// How far each stream has been copied to the other devices, for the streams that the session has asked about.
+    /// How far each stream is copied to the other devices. There is no entry during a copy, or after a failure.
     private var copiedUpTo: [OutboundKey: StreamNumber] = [:]
-    /// How many mailboxes still have to store a stream's current batch, if it goes to more than one.
-    private var mailboxesLeft: [OutboundKey: Int] = [:]
     /// For each group with an open stream, the version of the member list that contained the user.
     private var listVersions: [Address: GroupVersion] = [:]
 
@@ -29,55 +28,56 @@ package struct SessionBatches: Sendable {
 
     mutating func note(_ version: GroupVersion, of group: Address) { listVersions[group] = version }
 
-    func isCopying(_ key: OutboundKey) -> Bool { mailboxesLeft[key] != nil }
-
-    /// Begins the copy of a batch, if it needs one. Messages to oneself and to groups do not.
-    package mutating func beginCopy(
-        _ batch: [OutboundMessage], of key: OutboundKey, by asker: GatewayCall.Asker, now: Instant
-    ) -> SessionNeed? {
-        guard hasOtherDevices, !key.to.isGroup, key.to != asker.user else { return nil }
-        mailboxesLeft[key] = 2
-        guard let copied = copiedUpTo[key] else { return .ask(.copyTop(key, batch)) }
-        return copy(batch, of: key, after: copied, by: asker, now: now)
-    }
-
-    /// Sends a batch to the user's own mailbox, which has the stream up to `copied`.
-    package mutating func copy(
-        _ batch: [OutboundMessage], of key: OutboundKey, after copied: StreamNumber, by asker: GatewayCall.Asker,
-        now: Instant
-    ) -> SessionNeed? {
-        guard let first = batch.first, let last = batch.last else { return nil }
-        copiedUpTo[key] = max(copied, last.number)
-        if copiedUpTo.count > Limits.openStreamsMax { copiedUpTo = [key: max(copied, last.number)] }
-        var copy = GatewayCall.Batch(batch.withOrigins(key, by: asker), of: key, by: asker, now: now)
-        (copy.request.recipient, copy.request.key) = (
-            asker.user, .copy(of: asker.device, to: key.to, stream: key.stream)
-        )
-        copy.request.floor = copied.next < first.number ? first.number.previous : 0
-        return .send(copy)
-    }
-
     /// Sends a batch to its recipient. `mutating` avoids a copy of the session.
     package mutating func send(
         _ batch: [OutboundMessage], of key: OutboundKey, by asker: GatewayCall.Asker, now: Instant
     ) -> SessionNeed {
-        guard key.to.isGroup else { return .send(.init(batch, of: key, by: asker, now: now)) }
+        guard key.to.isGroup else {
+            var call: GatewayCall.Batch = GatewayCall.Batch(batch, of: key, by: asker, now: now)
+            if hasOtherDevices, key.to != asker.user { call.uncopied = batch }
+            return .send(call)
+        }
         guard let version = listVersions[key.to] else { return .fail(key, "the stream was closed: open it again") }
         return .send(.init(batch.withOrigins(key, by: asker), of: key, by: asker, listVersion: version, now: now))
     }
 
-    /// Counts a mailbox that has stored a stream's batch. Returns whether it was the last one.
-    package mutating func stored(_ key: OutboundKey) -> Bool {
-        guard let left = mailboxesLeft[key] else { return true }
-        mailboxesLeft[key] = left > 1 ? left - 1 : nil
-        return left == 1
+    /// A mailbox has stored a batch. Returns the next step of its copy; `nil` if the batch is `sent`.
+    package mutating func stored(_ batch: GatewayCall.Batch, now: Instant) -> SessionNeed? {
+        if batch.request.key.isCopy {
+            if copiedUpTo.count >= Limits.openStreamsMax { copiedUpTo = [:] }
+            copiedUpTo[batch.key] = batch.copiedUpTo
+        }
+        guard let question = batch.copyTop else { return nil }
+        guard let copied = copiedUpTo.removeValue(forKey: batch.key) else { return .ask(question) }
+        return .copy(batch.uncopied, of: batch.key, after: copied, by: batch.asker, now: now)
+    }
+}
+
+extension SessionNeed {
+    /// Sends a batch to the user's own mailbox, which has the stream up to `copied`.
+    package static func copy(
+        _ batch: [OutboundMessage], of key: OutboundKey, after copied: StreamNumber, by asker: GatewayCall.Asker,
+        now: Instant
+    ) -> SessionNeed {
+        let (first, last): (StreamNumber, StreamNumber) = (batch[0].number, batch[batch.count - 1].number)
+        var copy: GatewayCall.Batch = GatewayCall.Batch(batch.withOrigins(key, by: asker), of: key, by: asker, now: now)
+        copy.request.recipient = asker.user
+        copy.request.key = .copy(of: asker.device, to: key.to, stream: key.stream)
+        copy.request.floor = copied.next < first ? first.previous : 0
+        copy.copiedUpTo = max(copied, last)
+        return .send(copy)
     }
 
-    /// Gives up a stream's batch. Returns whether it was on its way to several mailboxes.
-    package mutating func giveUp(_ key: OutboundKey) -> Bool {
-        guard mailboxesLeft.removeValue(forKey: key) != nil else { return false }
-        copiedUpTo[key] = nil
-        return true
+    /// The same, after the owners have said how far the copy is.
+    static func copy(
+        _ batch: [OutboundMessage], of key: OutboundKey, after facts: GatewayReply.StreamFacts,
+        by asker: GatewayCall.Asker, _ view: GatewayView, now: Instant
+    ) -> SessionNeed {
+        // A backup may have saved the copies before the originals. A floor would drop the copies that wait.
+        if view.restoration(of: asker.user) != nil, facts.watermark < facts.top, facts.top.next < batch[0].number {
+            return .fail(key, "a restore has lost a part of this stream: begin a new one", code: .sequenceReused)
+        }
+        return .copy(batch, of: key, after: facts.top, by: asker, now: now)
     }
 }
 
@@ -110,6 +110,14 @@ extension GatewayCall.Batch {
             token: 0, recipient: key.to, sender: asker.user, key: StreamKey(device: asker.device, stream: key.stream),
             floor: 0, messages: messages, listVersion: listVersion)
         self.init(session: asker.session, key: key, request: request, deadline: now + GatewayMachine.operationDeadline)
+    }
+
+    /// The question that its copy needs; `nil` if it has none.
+    var copyTop: GatewayCall.Purpose? { uncopied.isEmpty ? nil : .copyTop(key, uncopied) }
+
+    /// Who has sent a batch that is no copy.
+    var asker: GatewayCall.Asker {
+        GatewayCall.Asker(session: session, user: request.sender, device: request.key.device)
     }
 
     /// What follows the end of the batch's call; `nil` if the mailbox has it.

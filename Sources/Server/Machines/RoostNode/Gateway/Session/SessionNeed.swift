@@ -9,7 +9,7 @@ package enum SessionNeed: Sendable {
     case ask(GatewayCall.Purpose)
     /// Send a batch to the owners of a mailbox.
     case send(GatewayCall.Batch)
-    /// Give up a stream's current batch in all mailboxes that it was sent to.
+    /// Give up a stream's current batch.
     case fail(OutboundKey, String, code: ErrorCode = .unavailable, at: StreamNumber? = nil)
     case read(Address, SessionRead)
     /// Read the register after the next tick.
