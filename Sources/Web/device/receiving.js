@@ -13,7 +13,7 @@ import { keepUnread, linkedAtMs, resend, showInstead, takeResent } from "./repai
 import { idOf, report, takeReport } from "./reports.js";
 import { openFromGroup, senderKeyOf, takeGroupKeys } from "./sender-keys.js";
 import { openSlot } from "./slots.js";
-import { codeOf, hour, isGroup, isKnown, queueOf, second } from "./state.js";
+import { codeOf, hour, isGroup, isKnown, minute, queueOf, second } from "./state.js";
 
 // From a frame to a message in the history.
 
@@ -206,6 +206,11 @@ export async function apply(state, { place, device, kind, to }, content, message
     if (content.type === "second turn") content.startMs = linkedAtMs(state);
     // The history sees every type, because it may have a line that waits for the message.
     if (kind !== "CONTROL" || content.type !== "unknown") state.show(place, content, message);
+    // A message that has waited missed the questions after a lost time.
+    const hasWaited = place.atMs <= (state.self.restores?.at(-1)?.notedAtMs ?? -Infinity) + minute;
+    if (hasWaited && !kind && writer.user === state.user && to !== state.user) {
+        state.updates.push({ type: "doubt", chat: to, atMs: place.atMs });
+    }
     if (content.type === "group keys") {
         await takeGroupKeys(state, writer, to, content);
         await openUnread(state);

@@ -136,7 +136,8 @@ export const inParts = (items, size) =>
  * @property {number[][]} [doubtedMs] The times that restores may have lost.
  * @property {string} [orphansMarkedFor]
  * @property {string[]} [judgedOrphans] Each lost time, removed device and chat whose two ticks cause no further line.
- * @property {{ restoredAtMs: number, generation?: number }[]} [restores] Those of any region that it has followed.
+ * @property {{ restoredAtMs: number, generation?: number, notedAtMs?: number }[]} [restores] Those of any region that
+ *     it has followed, and when.
  * @property {number} [changedAtMs] When this device last changed the account, its devices or its groups.
  * @property {Block[]} [blocks] Those of the account, oldest first. One without a length only ends others.
  * @property {{ user: string, firstSentAtMs: number }[]} [refusedCopies] Those that it has not opened for a block.

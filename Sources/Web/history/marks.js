@@ -1,7 +1,7 @@
 import { states } from "../encryption/report.js";
 import { markOf } from "./fate.js";
 import { ticks } from "./ticks.js";
-import { result, walk } from "./transaction.js";
+import { collect, result, walk } from "./transaction.js";
 
 // Derives the marks of own messages from receipts and reports, which arrive in any order. The store `payloads` keeps:
 //
@@ -98,10 +98,21 @@ export class Marks {
         const chat = await this.#store.chat(name);
         if (chat.doubt?.count === asked.count) chat.doubt = undefined;
         if (deletedUpToMs <= (chat.deletedUpToMs ?? 0)) return;
+        if (name.startsWith("~")) return void await this.#noteGone(name);
         chat.deletedUpToMs = deletedUpToMs;
         for (const entry of await result(this.#entries.index("chat").getAll(IDBKeyRange.bound([name], [name, []])))) {
             if ((entry.origin || entry.id) && entry.tick === ticks.sent) await this.settle(entry);
         }
+    }
+
+    /** @param {string} chat A group. One line covers all messages above it. */
+    async #noteGone(chat) {
+        const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([chat, 0], [chat, Infinity]), "prev");
+        const [last] = await collect(cursor, 1, ({ event, tick, loss }) =>
+            event?.event === "groupGone" || (tick === ticks.sent && (!loss || loss.reason === "restored")));
+        if (!last?.tick) return;
+        const event = { event: "groupGone" };
+        await this.#store.append({ chat, author: this.#user, atMs: Date.now(), type: "event", text: "", event });
     }
 
     /** Release 0.7 and earlier named a deleted account without asking. */

@@ -13,7 +13,8 @@ import { Refusal } from "../api/api.js";
 /** @typedef {{ get(path: string): Promise<{ releasedAtMs?: number, returnedAtMs?: number }> }} Api */
 
 /**
- * Asks the nodes up to which time the messages to a name went to an account that is deleted. Rejects without an answer.
+ * Asks the nodes up to which time the messages to a name went to an account that is deleted, or to a group that is
+ * gone. Rejects without an answer.
  *
  * @param {Api} api
  * @param {string} chat
@@ -21,9 +22,9 @@ import { Refusal } from "../api/api.js";
  * @returns {Promise<Answer>}
  */
 export async function askAboutReader(api, chat, asked) {
-    const endMs = await api.get(`users/${chat}`).then(
+    const endMs = await api.get(`${chat.startsWith("~") ? "groups" : "users"}/${chat}`).then(
         ({ releasedAtMs = 0, returnedAtMs = 0 }) => Math.max(releasedAtMs, returnedAtMs), (error) => {
-            if (error instanceof Refusal && error.code === "UNKNOWN_USER") return Infinity;
+            if (error instanceof Refusal && ["UNKNOWN_USER", "UNKNOWN_GROUP"].includes(error.code)) return Infinity;
             throw error;
         });
     return { type: "account", chat, asked, deletedUpToMs: Math.min(endMs, asked.upToMs) };

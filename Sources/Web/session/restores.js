@@ -3,7 +3,7 @@ import { copyLifetimeMs, droppedBeforeMs, formerMembers } from "../device/copies
 import { write } from "../device/drafts.js";
 import { endSessions } from "../device/own-keys.js";
 import { linkedAtMs } from "../device/repair.js";
-import { day, isGroup, minute } from "../device/state.js";
+import { day, groupOf, isGroup, minute } from "../device/state.js";
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { isControl, mayChange, readContent } from "../encryption/content.js";
 import { hasTwoTicks, ticks } from "../history/ticks.js";
@@ -47,9 +47,12 @@ const noId = 0;
 export async function followRestore(device, database, { backupAtMs = 0, restoredAtMs, generation = 1 }, isOwn) {
     const { state, state: { self: { restores = [], changedAtMs = Infinity } } } = device;
     const { own, lifetimes, awaited, latestMs } = await readHistory(database, state.user);
-    state.changeSelf({ restores: [...restores, { restoredAtMs, generation }].slice(-knownMax) });
-    // An account that the nodes have lost sends no receipt.
-    for (const [chat, atMs] of awaited) state.updates.push({ type: "doubt", chat, atMs });
+    const notedAtMs = Math.ceil(state.nowMs + state.self.clockMs);
+    state.changeSelf({ restores: [...restores, { restoredAtMs, generation, notedAtMs }].slice(-knownMax) });
+    // An account or a group that the nodes have lost sends no receipt.
+    for (const [chat, atMs] of awaited) {
+        if (!isGroup(chat) || groupOf(state, chat)) state.updates.push({ type: "doubt", chat, atMs });
+    }
     const isOfGoneRegion = backupAtMs === 0;
     if (isOfGoneRegion && generation <= 1) return;
     const isRewind = backupAtMs < restoredAtMs && (restoredAtMs - backupAtMs) % day === 0;
@@ -128,7 +131,7 @@ const hasOneTick = ({ mayMark, tick, loss }) => mayMark && tick === ticks.sent &
 async function readHistory(database, user) {
     /** @type {Past["own"]} */
     const own = new Map();
-    /** @type {Map<string, number>} The people who owe a receipt, with the time of the latest such message. */
+    /** @type {Map<string, number>} The chats that owe a receipt, with the time of the latest such message. */
     const awaited = new Map();
     let latestMs = 0;
     for await (const entry of database.everyEntry()) {
@@ -141,7 +144,7 @@ async function readHistory(database, user) {
         const { wasDelivered } = entry;
         own.set(message,
             { id, atMs, tick, loss, endsAtMs, mayMark, hasContent, wasDoubted, wasDelivered, key, origin, chat });
-        if (tick === ticks.sent && (!loss || loss.reason === "restored") && chat !== user && !chat.startsWith("~")) {
+        if (tick === ticks.sent && (!loss || loss.reason === "restored") && chat !== user) {
             awaited.set(chat, Math.max(awaited.get(chat) ?? 0, atMs));
         }
     }

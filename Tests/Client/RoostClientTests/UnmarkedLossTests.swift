@@ -12,6 +12,25 @@ import Testing
         let hash: [UInt8]
     }
 
+    private struct NotedLoss: Codable {
+        struct Time: Codable { let start, end, generation, notedAt: Int64 }
+        let terminal: [Time]
+    }
+
+    @Test func `a copy from before a lost time raises a doubt, and a group that is gone gets one line`() throws {
+        let (test, group) = (try TestHistory(), TestHistory.group)
+        let sample: URL = URL(filePath: #filePath).appending(path: "../../../released/records/noted-loss")
+        let noted = try JSONDecoder().decode(NotedLoss.self, from: Data(contentsOf: sample.standardized))
+        try test.run { try $0.setValue(noted.terminal, named: "lostTimes") }
+        for chat in ["bob", group] { try test.receive(.text("waited"), from: "alice", in: chat) }
+        try test.receive(.text("years later"), from: "alice", in: "carol", minute: 5_000_000)
+        let doubts = try test.run { try DeletedReaders($0).doubts() }
+        #expect(doubts.map(\.reader).sorted() == ["bob", group])
+        for doubt in doubts + doubts { try test.run { try DeletedReaders($0).take(.noAccount, to: doubt) } }
+        #expect(try test.messages().first?.loss?.reason == .accountDeleted)
+        #expect(try test.messages().compactMap(\.note) == [.groupGone])
+    }
+
     @Test(arguments: [false, true])
     func `a change that its reader cannot open causes a line`(isGivenUp: Bool) throws {
         let test: TestHistory = try TestHistory()

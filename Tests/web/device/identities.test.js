@@ -3,6 +3,7 @@
 import { followBlocks, learnBlocks, noteBlock } from "../../../Sources/Web/device/blocks.js";
 import { beginChecks, lossMark, takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
 import { agreeToPerson, takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
+import { apply } from "../../../Sources/Web/device/receiving.js";
 import { forBackup, takeRecovery } from "../../../Sources/Web/device/recovery.js";
 import { keepUnread } from "../../../Sources/Web/device/repair.js";
 import { compose, sealDrafts } from "../../../Sources/Web/device/sending.js";
@@ -213,3 +214,13 @@ for (const [isVerified, invented] of [[true, 0], [false, 0], [true, 16]]) {
         same(trustOf(state).held.get("erin"), "goneBack");
     });
 }
+
+test("identities: an own message from before a lost time raises a doubt about its reader", async () => {
+    const [state, { browser: restores }] = [await newState(), await load("../released/records/noted-loss")];
+    state.changeSelf({ restores });
+    for (const [to, atMs] of [["erin", restores[0].notedAtMs], ["finn", restores[0].notedAtMs + 120_000]]) {
+        const incoming = { place: { chat: to, author: "alice", atMs }, device: 2n, to };
+        await apply(state, /** @type {any} */ (incoming), { type: "text", text: "waited" }, to);
+    }
+    same(state.updates.flatMap((update) => (update.type === "doubt" ? update.chat : [])), ["erin"]);
+});

@@ -64,7 +64,8 @@ extension RoostClient {
             let returnedAtMs: Int64?
         }
         do throws(Failure) {
-            let person = try await find("/v1/users/\(Self.userName(reader))", Person.self, missing: "UNKNOWN_USER")
+            let (path, code) = reader.hasPrefix("~") ? ("groups", "UNKNOWN_GROUP") : ("users", "UNKNOWN_USER")
+            let person = try await find("/v1/\(path)/\(Self.address(reader).text)", Person.self, missing: code)
             guard let person else { return .noAccount }
             return .account(releasedAtMs: [person.releasedAtMs, person.returnedAtMs].compactMap { $0 }.max())
         } catch {

@@ -6,7 +6,7 @@ import GRDB
 /// dropped message raises a doubt, which stays until the nodes have answered. An answer holds for the messages up to a
 /// time, because the name can get another holder. Times are those of the nodes.
 package struct DeletedReaders {
-    /// An open question about an account.
+    /// An open question about an account, or after a loss about a group.
     package struct Doubt: Codable, Equatable, Sendable {
         package let reader: String
         /// The time of the latest dropped message.
@@ -38,13 +38,16 @@ package struct DeletedReaders {
         history.effects.hasDoubts = true
     }
 
-    /// An account that the nodes have lost sends no receipt. So this asks about all people who owe one.
-    func doubtAwaited() throws {
+    /// An account or a group that the nodes have lost sends no receipt. So this asks about all that owe one.
+    func doubtAwaited(isMember: (String) -> Bool) throws {
         let sql: String = """
             SELECT conversation, max(time) FROM message
-            WHERE \(Self.isAwaited) AND conversation <> author AND conversation NOT LIKE '~%' GROUP BY conversation
+            WHERE \(Self.isAwaited) AND conversation <> author GROUP BY conversation
             """
-        for row in try history.rows(sql) { try doubt(row[0], at: row[1]) }
+        for row in try history.rows(sql) {
+            let reader: String = row[0]
+            if !reader.hasPrefix("~") || isMember(reader) { try doubt(reader, at: row[1]) }
+        }
     }
 
     /// Whether the account that had the name at this time is known to be deleted.
@@ -55,6 +58,10 @@ package struct DeletedReaders {
     package func take(_ answer: Answer, to asked: Doubt) throws {
         let reader = asked.reader
         if try doubt(about: reader) == asked { try history.setValue(nil, named: "doubt \(reader)") }
+        guard !reader.hasPrefix("~") else {
+            if case .noAccount = answer { try warn(in: reader) }
+            return
+        }
         let upTo: Int64? =
             switch answer {
             case .noAccount: asked.upToMs
@@ -75,6 +82,17 @@ package struct DeletedReaders {
         for row in claimed where try !isDeleted(row["conversation"], at: row["time"]) {
             try history.settle(row["id"], isNew: true)
         }
+    }
+
+    /// One line covers all messages above it.
+    private func warn(in group: String) throws {
+        let note: RoostClient.Message.Note = .groupGone
+        let sql: String = """
+            SELECT note IS ?2 FROM message WHERE conversation = ?1 AND (\(Self.isAwaited) OR note = ?2)
+            ORDER BY id DESC LIMIT 1
+            """
+        guard try history.numbers(sql, [group, note.rawValue]) == [0] else { return }
+        try history.addLine(.unknown, note: note, in: group, by: group)
     }
 
     private func doubt(about reader: String) throws -> Doubt? {

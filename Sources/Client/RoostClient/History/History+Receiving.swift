@@ -52,7 +52,10 @@ extension History {
         try rule.follow(content, arrival)
         if isBarred { try rule.mark(id) }
         if !isUnread { try startLifetime(of: id) }
-        if arrival.author == user { try settle(id, isNew: true) }
+        if arrival.author == user {
+            try settle(id, isNew: true)
+            try Restores(self).doubtReader(of: arrival)
+        }
         try run("UPDATE payload SET message = ? WHERE hash = ?", [id, hash.data])
         try applyEarlyChanges(of: hash, to: id, in: arrival.conversation)
         try report(id, as: RoostClient.Event.message)

@@ -64,6 +64,8 @@ extension RoostClient {
             public static let groupRestored: Note = Note(rawValue: "groupRestored")
             /// The author is no longer a member. Former members may lack own messages. The body is `unknown`.
             public static let readerLeft: Note = Note(rawValue: "readerLeft")
+            /// The group is lost, or this user is out of it. Members may lack own messages. The body is `unknown`.
+            public static let groupGone: Note = Note(rawValue: "groupGone")
             /// After a restore, devices that were away may lack own messages or changes. The body is `unknown`.
             public static let notSentAgain: Note = Note(rawValue: "notSentAgain")
             /// A block from elsewhere has dropped the author's messages that waited, if any. The body is `unknown`.
@@ -159,6 +161,9 @@ private func sentence(of note: RoostClient.Message.Note?, about author: String) 
     case .groupRestored:
         "a restore of the server may have brought removed people back: check the members before you write"
     case .readerLeft: "\(author) is no longer in the group. Former members may lack your earlier messages"
+    case .groupGone:
+        "the server has lost this group, or you are no longer in it. "
+            + "Your messages with one tick may not have reached everybody"
     case .notSentAgain:
         "after a restore of the server, some of your messages or changes could not be sent again. "
             + "Devices that were away may lack them"

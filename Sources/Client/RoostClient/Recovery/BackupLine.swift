@@ -15,6 +15,7 @@ struct BackupLine: Codable {
         "readerLeft": .readerLeft, "backupOlder": .backupOlder, "changeLost": .changeLost,
         "devicesOffered": .devicesOffered, "chainsDiffer": .chainsDiffer, "membersDiffer": .membersDiffer,
         "eraseAsked": .eraseAsked, "unchanged": .changeRefused, "notSentAgain": .notSentAgain, "blocked": .blocked,
+        "groupGone": .groupGone,
     ]
     /// The history has a line for each of the `members`, with that member as its author.
     private static let notesOfMembers: [String: Message.Note] = [

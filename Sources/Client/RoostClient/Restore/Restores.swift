@@ -13,6 +13,8 @@ package struct Restores {
         let generation: Int
         /// The time whose messages this device has sent again or marked; `nil` for none.
         var doubted: ClosedRange<Int64>?
+        /// When this device heard of it.
+        var notedAt: Int64?
 
         var isRewind: Bool { start < end && (end - start).isMultiple(of: Restores.day) }
         /// Its `end` is no time.
@@ -104,6 +106,14 @@ package struct Restores {
         return session.keys[user].chain.readers.count
     }
 
+    /// Call it for a message of another own device. One that has waited missed the questions after a lost time.
+    func doubtReader(of arrival: Arrival) throws {
+        guard arrival.conversation != history.user, let notedAt = try known.last?.notedAt,
+            arrival.time <= notedAt + Resends.slack
+        else { return }
+        try DeletedReaders(history).doubt(arrival.conversation, at: arrival.time)
+    }
+
     /// The machine has given up sending a message again.
     package func giveUp(_ hash: MessageID, in conversation: String) throws {
         for time in try doubted { try Resends(history).mark(hash, within: time) }
@@ -131,12 +141,16 @@ package struct Restores {
             hasLost =
                 try hasLost || choice.hasLost || isGuess && Resends(history).hasOneTick(before: doubted.lowerBound)
         }
-        try DeletedReaders(history).doubtAwaited()
+        try DeletedReaders(history).doubtAwaited {
+            Address($0).flatMap { machine?.encryption.keys.members(of: $0) } != nil
+        }
         return hasLost
     }
 
     /// A lost time hides the earlier ones of its region. This device has heard of those before its latest message.
     private func judged(_ time: Known) throws -> Known {
+        var time: Known = time
+        time.notedAt = try history.nodeTime
         if time.isOfGoneRegion, time.generation <= 1 { return time }
         let sql: String = """
             SELECT time FROM message WHERE hash IS NOT NULL AND (NOT isLocal OR status BETWEEN ? AND ?)
@@ -146,7 +160,6 @@ package struct Restores {
         let end: Int64 = time.isOfGoneRegion ? max(try history.nodeTime, latest ?? 0) : time.end
         let heardUpTo: Int64 = min(latest ?? end, end)
         let isGuess: Bool = time.isRewind || time.isOfGoneRegion || time.generation > 1 && heardUpTo < time.start
-        var time: Known = time
         // Without a known start, it doubts the time for which it kept copies.
         time.doubted = (isGuess ? heardUpTo - 14 * Restores.day : time.start)...end
         return time

@@ -142,7 +142,8 @@ extension ChatSession {
             advice = "/delete the waiting messages that were meant for somebody else. To go on: /trust \(user)"
         }
         if let user = notice.awaitsTrust, await client.hasGoneBack(user) {
-            note("Groups leave \(user) out meanwhile. Ask the person you mean, outside this chat, and compare:")
+            note("Groups leave \(user) out meanwhile, and what \(user) writes to you waits too.")
+            note("Ask the person you mean, outside this chat, and compare:")
             note("/safety \(user). If it is the same number: /verify \(user)")
         } else if let user = await client.user, notice == .devicesDiffer(user: user) {
             note("to go on: /trust \(user). Then check your /devices")

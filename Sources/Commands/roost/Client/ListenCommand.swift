@@ -29,6 +29,8 @@ struct ListenCommand: AsyncParsableCommand {
                             groupRestored, when it may have done so;
                             readerLeft, when former members of a group may
                             lack own messages;
+                            groupGone, when the server has lost a group whose
+                            members may lack own messages;
                             notSentAgain, when devices that were away may
                             lack own messages after a restore;
                             blocked, when a block on another device has

@@ -114,6 +114,9 @@ function eventSentence(home, { chat, author, note, event = { event: note }, atMs
                 + "write");
         case "readerLeft":
             return t("{name} is no longer in the group. Former members may lack your earlier messages", { name });
+        case "groupGone":
+            return t("The server has lost this group, or you are no longer in it. Your messages with one tick may "
+                + "not have reached everybody");
         case "notSentAgain":
             return t("After a restore of the server, some of your messages or changes could not be sent again. "
                 + "Devices that were away may lack them");

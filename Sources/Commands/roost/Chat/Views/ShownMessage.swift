@@ -40,7 +40,8 @@ struct ShownMessage {
     /// Whether the line is news of a conversation, which nobody has written.
     private var isNews: Bool {
         if case .groupChanged = message.body { return true }
-        return message.author.hasPrefix("~") || [.changeLost, .notSentAgain, .blocked].contains { $0 == message.note }
+        return message.author.hasPrefix("~")
+            || [.changeLost, .notSentAgain, .blocked, .groupGone].contains { $0 == message.note }
     }
 
     private var sender: String { message.conversation.hasPrefix("~") ? "\(message.author)@\(title)" : message.author }
