@@ -98,7 +98,10 @@ export class Marks {
         const chat = await this.#store.chat(name);
         if (chat.doubt?.count === asked.count) chat.doubt = undefined;
         if (deletedUpToMs <= (chat.deletedUpToMs ?? 0)) return;
-        if (name.startsWith("~")) return void await this.#noteGone(name);
+        if (name.startsWith("~")) {
+            await this.#noteGone(name);
+            return;
+        }
         chat.deletedUpToMs = deletedUpToMs;
         for (const entry of await result(this.#entries.index("chat").getAll(IDBKeyRange.bound([name], [name, []])))) {
             if ((entry.origin || entry.id) && entry.tick === ticks.sent) await this.settle(entry);

@@ -85,6 +85,10 @@ export class ClientSession {
         return this.#link === "online";
     }
 
+    get holdsReceipts() {
+        return this.#early !== null;
+    }
+
     /** The messages that are not `sent` yet. */
     get unsentCount() {
         return this.#outbox.unsentCount;

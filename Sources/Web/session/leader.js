@@ -43,7 +43,7 @@ export async function lead({ account, database, api, node, share, term, socket, 
     };
     /** @param {import("../history/changes.js").Update} update */
     const apply = async (update) => report(await database.change(async (all) => void (await all.apply(update))));
-    const readers = new ReaderCheck(api, apply);
+    const readers = new ReaderCheck(api, apply, () => device.session.holdsReceipts);
     await database.claim(term.id);
     const records = await loadRecords(database, term.id, () => share({ type: "keysLost" }));
     const device = await Device.open(account, records, systemRandomness);

@@ -38,9 +38,15 @@ export class ReaderCheck {
     #asking = new Set();
     #api;
     #save;
+    #awaitsReceipts;
 
-    /** @param {Api} api @param {(answer: Answer) => Promise<void>} save It must `note` the chats that it changes. */
-    constructor(api, save) {
+    /**
+     * @param {Api} api
+     * @param {(answer: Answer) => Promise<void>} save It must `note` the chats that it changes.
+     * @param {() => boolean} awaitsReceipts Meanwhile an answer would mark messages that have arrived.
+     */
+    constructor(api, save, awaitsReceipts = () => false) {
+        this.#awaitsReceipts = awaitsReceipts;
         this.#api = api;
         this.#save = save;
     }
@@ -65,6 +71,7 @@ export class ReaderCheck {
         this.#asking.add(name);
         try {
             for (let doubt = this.#doubts.get(name); doubt; doubt = this.#doubts.get(name)) {
+                if (this.#awaitsReceipts()) break;
                 await this.#save(await askAboutReader(this.#api, name, doubt));
             }
         } catch (error) {

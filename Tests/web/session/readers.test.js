@@ -41,6 +41,21 @@ test("a doubt stays until the nodes answer, and does not hold up another", async
     same(saved, ["carol", "bob"]);
 });
 
+test("no question is asked while receipts are held", async () => {
+    const saved = /** @type {string[]} */ ([]);
+    let isHeld = true;
+    const check = new ReaderCheck({ get: async () => ({}) }, async ({ chat }) => {
+        saved.push(chat);
+        check.note([{ name: chat }]);
+    }, () => isHeld);
+    check.note([{ name: "bob", doubt }]);
+    await check.ask();
+    same(saved, []);
+    isHeld = false;
+    await check.ask();
+    same(saved, ["bob"]);
+});
+
 test("a message that is dropped during the question causes another", async () => {
     const counts = /** @type {number[]} */ ([]);
     const later = { upToMs: 600, count: 2 };

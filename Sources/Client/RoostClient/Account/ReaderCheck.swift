@@ -41,6 +41,8 @@ extension RoostClient {
         var unanswered: Set<String> = []
         do {
             while true {
+                // Receipts are held until `drained`, which asks again.
+                if case .catchingUp = connection { return true }
                 let doubts = try read { try DeletedReaders($0).doubts() }
                 guard let doubt = doubts.first(where: { !unanswered.contains($0.reader) }) else {
                     return doubts.isEmpty

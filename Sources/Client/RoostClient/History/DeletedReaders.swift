@@ -50,6 +50,9 @@ package struct DeletedReaders {
         }
     }
 
+    /// A group that this user is known to be out of is not lost.
+    func dropDoubt(about reader: String) throws { try history.setValue(nil, named: "doubt \(reader)") }
+
     /// Whether the account that had the name at this time is known to be deleted.
     func isDeleted(_ reader: String, at time: Int64) throws -> Bool {
         try history.value(Int64.self, named: "deletedUpTo \(reader)").map { time <= $0 } ?? false
@@ -57,7 +60,7 @@ package struct DeletedReaders {
 
     package func take(_ answer: Answer, to asked: Doubt) throws {
         let reader = asked.reader
-        if try doubt(about: reader) == asked { try history.setValue(nil, named: "doubt \(reader)") }
+        if try doubt(about: reader) == asked { try dropDoubt(about: reader) }
         guard !reader.hasPrefix("~") else {
             if case .noAccount = answer { try warn(in: reader) }
             return

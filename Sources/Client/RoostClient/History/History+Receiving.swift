@@ -72,7 +72,10 @@ extension History {
         if case .groupChanged(let change) = body {
             if let name = change.name { try setTitle(name, of: arrival.conversation) }
             try WriterRule(self).follow(change, in: arrival.conversation)
-            if change.ousts(user) { try GroupReach.forget(arrival.conversation, in: self) }
+            if change.ousts(user) {
+                try GroupReach.forget(arrival.conversation, in: self)
+                try DeletedReaders(self).dropDoubt(about: arrival.conversation)
+            }
         }
         try report(id) { placeholder == nil ? .message($0) : .changed($0) }
         if case .groupChanged(let change) = body {
