@@ -77,6 +77,17 @@ def test_a_crash_of_the_generator_does_not_count_against_the_server(roost, tmp_p
     assert [trial["void"] for trial in json.loads((tmp_path / "figures").read_text())["trials"]] == [True, True]
 
 
+@pytest.mark.optimized
+@pytest.mark.builds("roost-bench", "roost-counts")
+def test_the_curve_of_growth_compares_with_the_first_size(tmp_path):
+    check("env", f"ROOST_BENCH_RESULTS={tmp_path}", BENCH, "growth", "--sizes", "1,2", "--people", 100, "--save")
+    saved = json.loads(next(tmp_path.glob("*.json")).read_text())
+    one, two = (size["busiest"] for size in saved["report"]["sizes"])
+    assert one["peer-messages"] == 0 < two["peer-messages"]
+    assert f"steps × {two['steps'] / one['steps']:.1f}" in saved["run"]["row"]["result"]
+    assert (tmp_path / "growth.svg").read_text().count("<polyline") == 3
+
+
 @pytest.mark.needs("iproute2")
 def test_idle_accounts_are_whole_after_restarts_a_join_a_leave_and_the_cleaner(roost, tmp_path):
     with network.free_ports() as port:

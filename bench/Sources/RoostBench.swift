@@ -22,6 +22,7 @@ struct RoostBench: AsyncParsableCommand {
             hostile The same with clients that misuse the nodes in every known way, compared with a run without them.
             storm   A node dies, and all of its clients reconnect to the others at once.
             scale   The load of `pairs` on clusters of several sizes, which are started for it and deleted afterwards.
+            growth  The work of the busiest node in such clusters, by counts instead of times.
             population
                     Three nodes with up to millions of idle accounts: memory, starts, pauses, a join and a leave.
             idle    Many idle authenticated sockets: the memory that the node needs for each.
@@ -44,7 +45,7 @@ struct RoostBench: AsyncParsableCommand {
         subcommands: [
             PairsCommand.self, FloorCommand.self, GroupCommand.self, OfflineCommand.self, SweepCommand.self,
             MixedCommand.self, ChaosCommand.self, RebalanceCommand.self, HostileCommand.self, StormCommand.self,
-            IdleCommand.self, ClientCommand.self, PopulationCommand.self,
+            IdleCommand.self, ClientCommand.self, PopulationCommand.self, GrowthCommand.self,
             ScaleCommand.self, PeerCommand.self, PeerIdleCommand.self, PeerMixedCommand.self, ComparisonCommand.self,
             TableCommand.self,
             RelayCommand.self, StormSocketsCommand.self, AttackerPoolCommand.self,

@@ -2,8 +2,14 @@ import ArgumentParser
 
 /// The shape of `scale`.
 struct ScaleOptions: ParsableArguments {
-    @Option(help: "Sizes of the clusters, separated by commas.")
-    var sizes = "1,3,5,7"
+    @Option(help: "Sizes of the clusters, from 1 to 50, separated by commas.")
+    var sizes: ClusterSizes = ClusterSizes(counts: [1, 3, 5, 7])
+
+    @Option(help: "Limit each node to this percentage of a core, and give each node --pairs pairs. Needs root.")
+    var quota: Int?
+
+    @Option(help: "Measure all sizes in turn this many times, and report the round with the median rate of each.")
+    var rounds: Int = 1
 
     @Option(help: "First port of the clusters.")
     var port = 9400
@@ -11,15 +17,9 @@ struct ScaleOptions: ParsableArguments {
     @Option(help: "Directory for the data of the clusters; it is deleted at the end.")
     var directory = "bench/.run/scale"
 
-    /// The sizes as numbers.
-    func nodeCounts() throws -> [Int] {
-        let counts = try sizes.split(separator: ",").map { text in
-            guard let count = Int(text), (1...50).contains(count) else {
-                throw ValidationError("--sizes: “\(text)” is not a number from 1 to 50")
-            }
-            return count
-        }
-        guard !counts.isEmpty else { throw ValidationError("--sizes is empty") }
-        return counts
+    func validate() throws {
+        guard rounds >= 1 else { throw ValidationError("--rounds must be at least 1") }
+        // The kernel takes no quota below a millisecond.
+        guard (5...100).contains(quota ?? 100) else { throw ValidationError("--quota must be 5 to 100") }
     }
 }

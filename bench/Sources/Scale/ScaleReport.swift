@@ -10,10 +10,13 @@ struct ScaleReport: KeptReport {
     var pairs: Int
     var window: Int
     var bodyBytes: Int
+    /// Each node's share of a core. With it, `pairs` counts for each node.
+    var quotaPercent: Int?
     var sizes: [Size] = []
 
-    init(facts: RunFacts, options: LoadOptions) {
+    init(facts: RunFacts, options: LoadOptions, quotaPercent: Int?) {
         self.facts = facts
+        self.quotaPercent = quotaPercent
         pairs = options.pairs
         window = options.window
         bodyBytes = options.bytes
@@ -38,10 +41,14 @@ struct ScaleReport: KeptReport {
             "NODES", "MESSAGES/S", "CPU µs", "OF THREE", "SENT P50 ms", "P99", "DELIV. P50 ms", "P99", "GENERATOR",
         ]
         let lines = [
-            "scale: \(pairs) pairs, window \(window), \(bodyBytes) B, on clusters of \(sizes.map { "\($0.nodes)" }.joined(separator: ", ")) nodes",
+            "scale: \(shape), window \(window), \(bodyBytes) B, on clusters of \(sizes.map { "\($0.nodes)" }.joined(separator: ", ")) nodes",
             facts.text,
         ]
         return (lines + Columns(rows, heads: heads).lines).joined(separator: "\n")
+    }
+
+    private var shape: String {
+        quotaPercent.map { "\($0) % of a core and \(pairs) pairs for each node" } ?? "\(pairs) pairs"
     }
 
     /// The cost of a message relative to three nodes, the smallest cluster with three copies.
@@ -53,6 +60,11 @@ struct ScaleReport: KeptReport {
     }
 
     var row: TableRow {
+        guard quotaPercent == nil else {
+            return TableRow(
+                what: "`scale`: \(shape), window \(window); messages/s by the number of nodes",
+                result: sizes.map { "\($0.nodes): \(Int($0.load.messagesPerSecond))" }.joined(separator: ", "))
+        }
         let costs = sizes.map { size in
             let cost = size.load.serverCPUMicrosecondsPerMessage.map { "\(decimal($0, 1)) µs" } ?? "unknown"
             return "\(size.nodes): \(cost)"
@@ -64,6 +76,8 @@ struct ScaleReport: KeptReport {
     }
 
     var page: Page {
+        // Quotas add delay and enlarge batches, so only the rates mean something.
+        guard quotaPercent == nil else { return Page(text: text, charts: []) }
         let cost = sizes.compactMap { size in
             size.load.serverCPUMicrosecondsPerMessage.map { (x: Double(size.nodes), y: $0) }
         }
