@@ -178,11 +178,11 @@ export class Messages {
      * @param {Entry} entry
      */
     async #noteReaderLeft({ chat, atMs, event: { event, by, members, invited } }) {
-        const gone = event === "left" ? [by] : event === "removed" && !invited && members;
-        const isOut = event === "dissolved" || (gone && gone.includes(this.#user));
+        const gone = event === "left" ? [by] : (event === "removed" && !invited && members) || [];
+        const isOut = event === "dissolved" || gone.includes(this.#user);
         // A group that this person is known to be out of is not lost.
         if (isOut) (await this.#store.chat(chat)).doubt = undefined;
-        if (isOut || !gone?.length) return;
+        if (isOut || gone.length === 0) return;
         const { ticking } = await this.#store.chat(chat);
         const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([chat, 0], [chat, Infinity]), "prev");
         let unseen = ticking ? 1000 : Infinity;
