@@ -2,28 +2,35 @@ import { Refusal } from "../api/api.js";
 import { write } from "../device/drafts.js";
 import { fetchGroup, fetchKeys } from "../device/fetching.js";
 import { agreeToGroup } from "../device/groups.js";
-import { acceptHolder, lostIdentities } from "../device/going-back.js";
-import { agreeToPerson, verifiedMarks } from "../device/keys.js";
-import { firstEntry, retire } from "../device/own-keys.js";
+import { acceptHolder } from "../device/going-back.js";
+import { agreeToPerson } from "../device/keys.js";
+import { firstEntry } from "../device/own-keys.js";
 import { preview } from "../device/receiving.js";
 import { reporting } from "../device/reports.js";
-import { groupKeysForNewDevice } from "../device/sender-keys.js";
-import { groupOf, isGroup, minute } from "../device/state.js";
+import { groupOf, isGroup } from "../device/state.js";
 import { waitingKeys } from "../device/trust.js";
-import { fromBase64, isSame, join, toBase64 } from "../encryption/bytes.js";
-import { headAfterAdding, isRecoveryCode, isSameDevice, makeEntry } from "../encryption/chain.js";
-import { createLinkCode, linkAnswer, linkRequest, readLinkCode } from "../encryption/linking.js";
-import { signInvitation, signMembers } from "../encryption/members.js";
-import { safetyNumber } from "../encryption/safety-number.js";
+import { fromBase64, toBase64 } from "../encryption/bytes.js";
+import { isRecoveryCode, isSameDevice, makeEntry } from "../encryption/chain.js";
 import { entryOf } from "../history/entry.js";
 import { readFrame } from "../protocol/frames.js";
 
 /** @typedef {import("../device/state.js").State} State */
+/** @typedef {import("../encryption/chain.js").Chain} Chain */
+
+/**
+ * What the commands use that the first screen does not load.
+ *
+ * @typedef {object} Means
+ * @property {import("../api/api.js").Api} api
+ * @property {<T>(act: (state: State) => T | Promise<T>) => Promise<T>} ask
+ * @property {() => Promise<Chain>} ownChain
+ * @property {(device: bigint, keys?: import("../encryption/device.js").DeviceKeys) => Promise<Chain>} changeChain
+ * @property {(group: string, version: number) => Promise<import("../device/state.js").Group["members"]>} list
+ * @property {typeof passOnUnlessChanged} passOnUnlessChanged
+ */
 
 /** How often a change is signed, if others change the same chain or group meanwhile. */
 const triesMax = 5;
-const addedMax = 32;
-const linkLifetimeMs = 10 * minute;
 
 /** @param {unknown} error @param {number} attempt */
 function passOnUnlessChanged(error, attempt) {
@@ -34,12 +41,6 @@ function passOnUnlessChanged(error, attempt) {
 function passOnUnlessFinal(error) {
     const passing = ["OFFLINE", "UNAVAILABLE", "OVERLOADED", "RATE_LIMITED"];
     if (!(error instanceof Refusal) || passing.includes(error.code)) throw error;
-}
-
-/** @param {State} state @param {bigint} device @param {import("../encryption/content.js").Content} content */
-function writeToNew(state, device, content) {
-    const { user, nowMs } = state;
-    write(state, user, content, { only: [{ user, device }], waitsUntilMs: nowMs + linkLifetimeMs });
 }
 
 /**
@@ -58,6 +59,15 @@ export class Commands {
         this.#api = api;
     }
 
+    /** @returns {Means} */
+    get #means() {
+        return {
+            api: this.#api, ask: (act) => this.#do(act), ownChain: () => this.ownChain(), passOnUnlessChanged,
+            changeChain: (device, keys) => this.#changeChain(device, keys),
+            list: (group, version) => this.#list(group, version),
+        };
+    }
+
     /** Resolves when the backlog is decrypted and saved. */
     async catchUp() {
         await this.#connection.until(({ link }) => link.drainedAtMs);
@@ -68,65 +78,19 @@ export class Commands {
         await this.#connection.until((state) => reporting(state).every((to) => state.link.full.has(to)));
     }
 
-    /**
-     * Returns the code that this new device shows. It is the same one as long as that is valid. A device can be added
-     * only once: if that was not confirmed with its code, it logs out.
-     */
+    /** Returns the code that this new device shows. */
     async startLinking() {
-        const own = await this.#own();
-        const isAdded = (await this.#chain(own.user)).devices.has(own.device);
-        const { code, endsAtMs } = await this.#do((state) => {
-            const { linking: known, standing } = state.self;
-            if (known && standing !== "forged" && state.nowMs < known.endsAtMs) return known;
-            const linking = { code: createLinkCode(state.random), endsAtMs: state.nowMs + linkLifetimeMs };
-            if (!isAdded) state.changeSelf({ linking });
-            else if (!state.isListed) retire(state, "the linking has failed: log in again");
-            return linking;
-        });
-        if (isAdded) return { code, endsAtMs };
-        const request = toBase64(await linkRequest(code, own.user, own.device, own.keys));
-        await this.#api.put("me/link", { keys: toBase64(join(own.keys.sign, own.keys.agree)), request });
-        return { code, endsAtMs };
+        return (await import("./linking.js")).startLinking(this.#means);
     }
 
-    /**
-     * Adds the device that shows this code. Warn the person first: it will read all messages.
-     *
-     * @param {string} typed
-     * @returns {Promise<string>} The id of the device.
-     */
+    /** @param {string} typed The new device's code. Warn the person first: it will read all messages. */
     async addDevice(typed) {
-        let code;
-        try {
-            code = readLinkCode(typed);
-        } catch {
-            throw new Refusal("BAD_CODE", "a code has 20 characters: letters, and the digits 2 to 7");
-        }
-        const link = await this.#api.get("me/link");
-        const [device, bytes] = [BigInt(link.device), fromBase64(link.keys, 64)];
-        const keys = { sign: bytes.slice(0, 32), agree: bytes.slice(32) };
-        const { user } = await this.#own();
-        if (!isSame(fromBase64(link.request), await linkRequest(code, user, device, keys))) {
-            throw new Refusal("WRONG_CODE", "the new device shows another code: compare it again");
-        }
-        await this.#removeLoggedOut();
-        const groupKeys = await this.#do(groupKeysForNewDevice);
-        const head = headAfterAdding(await this.#changeChain(device, keys), device);
-        await this.#do((state) => {
-            state.changeSelf({ newDevices: state.self.newDevices.filter((other) => other !== link.device) });
-            const contents = [...groupKeys, ...verifiedMarks(state), ...lostIdentities(state)];
-            // Its first message tells the new device the nodes' time.
-            if (contents.length === 0) writeToNew(state, device, { type: "answer" });
-            for (const content of contents) writeToNew(state, device, content);
-        });
-        const answer = toBase64(await linkAnswer(code, /** @type {Uint8Array} */ (head)));
-        await this.#api.put("me/link", { device: link.device, answer });
-        return link.device;
+        return (await import("./linking.js")).addDevice(this.#means, typed);
     }
 
     /** @param {string} device One that was just added. @param {import("../history/body.js").NamedFile} file */
-    sendHistory(device, { id, key, size }) {
-        return this.#do((state) => writeToNew(state, BigInt(device), { type: "history", id, key, size: BigInt(size) }));
+    async sendHistory(device, file) {
+        return (await import("./linking.js")).sendHistory(this.#means, device, file);
     }
 
     /** @param {string} id @param {string} password */
@@ -191,6 +155,7 @@ export class Commands {
         const announced = await this.#do((state) => state.people.get(user)?.newIdentity);
         const identity = announced ? fromBase64(announced, 32) : other.heads[1];
         if (!own.heads[1] || !identity) throw new Refusal("NO_KEYS", `${user} has no keys yet`);
+        const { safetyNumber } = await import("../encryption/safety-number.js");
         this.#shown.set(user, toBase64(identity));
         return safetyNumber(own.heads[1], identity);
     }
@@ -273,39 +238,17 @@ export class Commands {
 
     /** @param {string} name @param {string[]} members */
     async createGroup(name, members) {
-        const created = await this.#api.post("groups", { name, members: [] });
-        try {
-            return { ...created, ...(await this.addMembers(created.group, members)) };
-        } catch (error) {
-            // The person corrects the names and tries again: no empty group must be left.
-            const isMistyped = error instanceof Refusal && ["UNKNOWN_USER", "BAD_USER_NAME"].includes(error.code);
-            if (isMistyped) await this.#api.post(`groups/${created.group}/dissolve`);
-            throw error;
-        }
+        return (await import("./new-members.js")).createGroup(this.#means, name, members);
     }
 
-    /** @param {string} group @param {string[]} names @returns {Promise<any>} The group, with everybody `invited`. */
+    /** @param {string} group @param {string[]} names */
     async addMembers(group, names) {
-        const rest = new Set(names);
-        const invited = [];
-        let answer;
-        while (rest.size > 0) {
-            const added = [...rest].slice(0, addedMax);
-            answer = await this.#changeGroup(group, "members", added);
-            // If some were invited, nobody was added.
-            const invitedNow = new Set(answer.invited);
-            const asked = added.filter((user) => invitedNow.has(user));
-            invited.push(...asked);
-            for (const user of asked.length > 0 ? asked : added) rest.delete(user);
-        }
-        // The next message is for the new members too.
-        if (answer) await this.#list(group, Number(answer.version));
-        return { ...answer, invited };
+        return (await import("./new-members.js")).addMembers(this.#means, group, names);
     }
 
-    /** @param {string} group @returns {Promise<{ secret: string, version: number }>} */
-    openLink(group) {
-        return this.#changeGroup(group, "link", []);
+    /** @param {string} group */
+    async openLink(group) {
+        return (await import("./new-members.js")).openLink(this.#means, group);
     }
 
     /**
@@ -401,18 +344,6 @@ export class Commands {
         return this.#do((state) => state.chain(user));
     }
 
-    /** The nodes cannot sign, so a device that a login has replaced keeps its place in the chain until this runs. */
-    async #removeLoggedOut() {
-        const own = await this.#own();
-        const chain = await this.#chain(own.user);
-        /** @type {{ devices: { device: string }[] }} */
-        const { devices } = await this.#api.get("devices");
-        for (const id of chain.devices.keys()) {
-            if (isRecoveryCode(id)) continue;
-            if (id !== own.device && !devices.some(({ device }) => device === `${id}`)) await this.#changeChain(id);
-        }
-    }
-
     /**
      * Adds a device if there are keys, else removes it. Returns the chain with the change.
      *
@@ -431,7 +362,7 @@ export class Commands {
     }
 
     /**
-     * @param {import("../encryption/chain.js").Chain} chain
+     * @param {Chain} chain
      * @param {bigint} device
      * @param {import("../encryption/device.js").DeviceKeys} [keys]
      * @param {string} [password]
@@ -454,25 +385,5 @@ export class Commands {
             const members = groupOf(state, group)?.members;
             return members && members.version >= version ? members : undefined;
         });
-    }
-
-    /** @param {string} group @param {"members" | "link"} resource @param {string[]} added */
-    async #changeGroup(group, resource, added) {
-        const own = await this.#own();
-        for (let attempt = 0, version = 0; ; attempt++) {
-            const { members, openLink, agreed, ...list } = await this.#list(group, version);
-            if (!agreed) throw new Refusal("MEMBERS_UNCONFIRMED", "look at the members and agree to them first");
-            version = list.version + 1;
-            const isLink = resource === "link";
-            const signature = await signMembers(own, group, version, openLink || isLink, [...members, ...added]);
-            const invitations = await Promise.all(added.map((user) => signInvitation(own, group, version, user)));
-            const people = isLink ? {} : { members: added, invitations: invitations.map(toBase64) };
-            const change = { version: `${version}`, signature: toBase64(signature), ...people };
-            try {
-                return { version, ...await this.#api.post(`groups/${group}/${resource}`, change) };
-            } catch (error) {
-                passOnUnlessChanged(error, attempt);
-            }
-        }
     }
 }
