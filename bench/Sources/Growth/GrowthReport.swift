@@ -43,7 +43,8 @@ struct GrowthReport: KeptReport {
             curve.points.last.map { "\(curve.name) × \(decimal($0.y, 1))" }
         }
         return TableRow(
-            what: "`growth`: the busiest of \(sizes.last?.nodes ?? 0) nodes against the busiest of \(firstSize)",
+            what: "`growth`: \(peopleOnEachNode) people on each node; "
+                + "the busiest of \(sizes.last?.nodes ?? 0) nodes against the busiest of \(firstSize)",
             result: ratios.joined(separator: ", "))
     }
 

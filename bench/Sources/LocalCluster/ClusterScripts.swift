@@ -23,15 +23,14 @@ struct ClusterScripts: Sendable {
 
     /// Runs a script to its end. If it fails, the error contains its output.
     @discardableResult
-    func run(_ script: String, _ arguments: String..., environment: [String: String] = [:]) async throws -> String {
-        try await run(script, arguments, environment: environment)
+    func run(_ script: String, _ arguments: String...) async throws -> String {
+        try await run(script, arguments)
     }
 
     @discardableResult
-    func run(_ script: String, _ arguments: [String], environment: [String: String] = [:]) async throws -> String {
+    func run(_ script: String, _ arguments: [String]) async throws -> String {
         let outcome: Program.Outcome = try await Program.finish(
-            ["\(directory)/\(script)"] + arguments,
-            environment: self.environment.merging(environment) { $1 })
+            ["\(directory)/\(script)"] + arguments, environment: environment)
         guard outcome.code == 0 else {
             throw BenchFailure("cluster/\(script) \(arguments.joined(separator: " ")) failed:\n\(outcome.printed)")
         }

@@ -5,6 +5,7 @@ import Foundation
 /// The files are those of Linux's `sched-bwc.rst` and `cgroup-v2.rst`. Writing them needs root.
 struct CPUQuota {
     private static let periodMicroseconds: Int = 20_000
+    private static let prefix: String = "roost-bench-"
 
     let percent: Int
     private let isVersion1: Bool = FileManager.default.fileExists(atPath: "/sys/fs/cgroup/cpu/cpu.cfs_quota_us")
@@ -16,8 +17,9 @@ struct CPUQuota {
         let settings: KeyValuePairs<String, String> =
             isVersion1
             ? ["cpu.cfs_period_us": "\(period)", "cpu.cfs_quota_us": "\(quota)"] : ["cpu.max": "\(quota) \(period)"]
+        try removeUnused()
         for server in servers {
-            let group: String = group(of: server)
+            let group: String = "\(root)/\(CPUQuota.prefix)\(server.pid)"
             do {
                 try FileManager.default.createDirectory(atPath: group, withIntermediateDirectories: false)
                 for (file, text) in settings { try write(text, to: "\(group)/\(file)") }
@@ -29,12 +31,12 @@ struct CPUQuota {
         }
     }
 
-    /// Removes the groups of processes that have ended.
-    func remove(_ servers: [ServerProcess]) {
-        for server in servers { rmdir(group(of: server)) }
+    /// Also removes the groups of an interrupted run. The kernel keeps those that have a process.
+    func removeUnused() throws {
+        for name in try FileManager.default.contentsOfDirectory(atPath: root) where name.hasPrefix(CPUQuota.prefix) {
+            rmdir("\(root)/\(name)")
+        }
     }
-
-    private func group(of server: ServerProcess) -> String { "\(root)/roost-bench-\(server.pid)" }
 
     private func write(_ text: String, to path: String) throws {
         try FileHandle(forWritingTo: URL(filePath: path)).write(contentsOf: Data(text.utf8))

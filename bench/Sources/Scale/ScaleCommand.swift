@@ -21,7 +21,7 @@ struct ScaleCommand: AsyncParsableCommand {
 
     func run() async throws {
         try OpenFiles.require(pairs(on: scale.sizes.counts.max() ?? 1) * 2)
-        var report = try ScaleReport(facts: RunFacts("scale", nodes: []), options: load, quotaPercent: scale.quota)
+        var report = try ScaleReport(facts: RunFacts("scale", nodes: []), options: load, scale: scale)
         var rounds: [[ScaleReport.Size]] = scale.sizes.counts.map { _ in [] }
         for _ in 0..<scale.rounds {
             for (index, count) in scale.sizes.counts.enumerated() { rounds[index].append(try await measure(count)) }
@@ -48,8 +48,6 @@ struct ScaleCommand: AsyncParsableCommand {
         ])
         let nodes: [NodeAddress] = (0..<count).map { NodeAddress(host: "127.0.0.1", port: scale.port + 10 * $0) }
         let quota: CPUQuota? = scale.quota.map { CPUQuota(percent: $0) }
-        var servers: [ServerProcess] = []
-        defer { quota?.remove(servers) }
         let result: Result<ScaleReport.Size, any Error>
         print("\(count) node(s): ./cluster/up")
         do {
@@ -57,13 +55,14 @@ struct ScaleCommand: AsyncParsableCommand {
             try await Drafts.find(amongReady: nodes)
             let pool: AccountPool = AccountPool(nodes: nodes, path: "\(directory)/credentials.json")
             let devices: [Credentials] = try await pool.devices(pairs(on: count) * 2)
-            servers = try ServerProcess.listening(on: nodes)
+            let servers: [ServerProcess] = try ServerProcess.listening(on: nodes)
             try quota?.limit(servers)
             result = .success(try await measure(nodes, servers, devices))
         } catch {
             result = .failure(error)
         }
         try await scripts.run("down", "--wipe")
+        try quota?.removeUnused()
         return try result.get()
     }
 

@@ -12,11 +12,13 @@ struct ScaleReport: KeptReport {
     var bodyBytes: Int
     /// Each node's share of a core. With it, `pairs` counts for each node.
     var quotaPercent: Int?
+    var rounds: Int
     var sizes: [Size] = []
 
-    init(facts: RunFacts, options: LoadOptions, quotaPercent: Int?) {
+    init(facts: RunFacts, options: LoadOptions, scale: ScaleOptions) {
         self.facts = facts
-        self.quotaPercent = quotaPercent
+        quotaPercent = scale.quota
+        rounds = scale.rounds
         pairs = options.pairs
         window = options.window
         bodyBytes = options.bytes
@@ -42,7 +44,7 @@ struct ScaleReport: KeptReport {
         ]
         let lines = [
             "scale: \(shape), window \(window), \(bodyBytes) B, on clusters of \(sizes.map { "\($0.nodes)" }.joined(separator: ", ")) nodes",
-            facts.text,
+            facts.text + (rounds > 1 ? "; the median of \(rounds) rounds" : ""),
         ]
         return (lines + Columns(rows, heads: heads).lines).joined(separator: "\n")
     }
@@ -62,7 +64,7 @@ struct ScaleReport: KeptReport {
     var row: TableRow {
         guard quotaPercent == nil else {
             return TableRow(
-                what: "`scale`: \(shape), window \(window); messages/s by the number of nodes",
+                what: "`scale`: \(shape), window \(window), \(bodyBytes) bytes; messages/s by the number of nodes",
                 result: sizes.map { "\($0.nodes): \(Int($0.load.messagesPerSecond))" }.joined(separator: ", "))
         }
         let costs = sizes.map { size in
@@ -76,7 +78,7 @@ struct ScaleReport: KeptReport {
     }
 
     var page: Page {
-        // Quotas add delay and enlarge batches, so only the rates mean something.
+        // Quotas enlarge batches, so the cost of a message is not that of a free node.
         guard quotaPercent == nil else { return Page(text: text, charts: []) }
         let cost = sizes.compactMap { size in
             size.load.serverCPUMicrosecondsPerMessage.map { (x: Double(size.nodes), y: $0) }
