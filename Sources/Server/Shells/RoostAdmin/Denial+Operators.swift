@@ -12,6 +12,10 @@ extension Denial {
     package static let accountUnavailable = retry(
         "this node cannot reach the account: retry, or check the nodes with roost status")
 
+    static let deletionUnfinished: Denial = retry(
+        "the deletion is not finished, but the account may be closed already. A node or a region does not answer: "
+            + "find it with roost status, then delete again")
+
     init(_ error: RingRequestError) {
         self =
             switch error {

@@ -74,7 +74,7 @@ struct UserAdminResources: AdminFeature {
             do {
                 try await ending.end(name)
             } catch {
-                throw error == .unknownUser ? UserAdminResources.unknownUser : .accountUnavailable
+                throw error == .unknownUser ? UserAdminResources.unknownUser : .deletionUnfinished
             }
         }
     }
