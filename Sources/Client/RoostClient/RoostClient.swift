@@ -94,7 +94,6 @@ public actor RoostClient {
         }
         removeUnusedCopies()
         if login.credentials != nil { connect() }
-        checkReaders()
     }
 
     /// Ends the connection and ``events``, and releases the directory. Unsent messages wait for the next start.

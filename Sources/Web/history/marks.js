@@ -96,10 +96,11 @@ export class Marks {
      */
     async takeAccount({ chat: name, asked, deletedUpToMs }) {
         const chat = await this.#store.chat(name);
-        if (chat.doubt?.count === asked.count) chat.doubt = undefined;
+        const { doubt } = chat;
+        if (doubt?.count === asked.count) chat.doubt = undefined;
         if (deletedUpToMs <= (chat.deletedUpToMs ?? 0)) return;
         if (name.startsWith("~")) {
-            await this.#noteGone(name);
+            if (doubt) await this.#noteGone(name);
             return;
         }
         chat.deletedUpToMs = deletedUpToMs;

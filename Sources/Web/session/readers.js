@@ -45,7 +45,7 @@ export class ReaderCheck {
      * @param {(answer: Answer) => Promise<void>} save It must `note` the chats that it changes.
      * @param {() => boolean} awaitsReceipts Meanwhile an answer would mark messages that have arrived.
      */
-    constructor(api, save, awaitsReceipts = () => false) {
+    constructor(api, save, awaitsReceipts) {
         this.#awaitsReceipts = awaitsReceipts;
         this.#api = api;
         this.#save = save;

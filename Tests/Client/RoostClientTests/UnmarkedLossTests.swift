@@ -31,12 +31,14 @@ import Testing
         #expect(try test.messages().compactMap(\.note) == [.groupGone])
 
         try test.receive(.text("goodbye"), from: "alice", in: group)
-        #expect(try test.run { try DeletedReaders($0).doubts() }.count == 1)
+        let asked = try #require(test.run { try DeletedReaders($0).doubts() }.first)
         let left = try JSONDecoder().decode(
             RoostClient.GroupChange.self, from: Data(#"{"event":"left","by":"alice"}"#.utf8))
         let arrival = test.arrival(from: "alice", in: group)
         try test.run { try $0.receive(entry: .groupChanged(left), arrival) }
         #expect(try test.run { try DeletedReaders($0).doubts() }.isEmpty)
+        try test.run { try DeletedReaders($0).take(.noAccount, to: asked) }
+        #expect(try test.messages().compactMap(\.note) == [.groupGone])
     }
 
     @Test(arguments: [false, true])

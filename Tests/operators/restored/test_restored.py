@@ -24,7 +24,9 @@ from released.samples.terminal import Terminal
 from .service import Service
 
 CARD = "The server was restored from a backup"
-TROUBLE = re.compile("new identity|logged out|different (devices|members)|server has lost|not be read|not sent")
+# Only the group "swans" is lost.
+TROUBLE = re.compile(
+    r"new identity|logged out|different (devices|members)|(?<!swans: \(the )server has lost|not be read|not sent")
 
 
 class Story:
@@ -241,6 +243,7 @@ class Story:
         self.mira.has(self.swans, "Mira in a lost group", "may have lost it")
         if not self.has_old_clients and self.restores == 1:
             self.alice.see("Alice in a lost group.*may have lost it")
+            self.alice.see("swans: .the server has lost this group")
         self.mira.go("")
         self.mira.see(".card", CARD).get_by_role("button", name="Close").click()
         self.mira.see_no(".card", CARD)

@@ -29,7 +29,7 @@ test("a doubt stays until the nodes answer, and does not hold up another", async
     const check = new ReaderCheck({ get: (path) => refuse(codes.get(path) ?? "") }, async ({ chat }) => {
         saved.push(chat);
         check.note([{ name: chat }]);
-    });
+    }, () => false);
     check.note([{ name: "bob", doubt }, { name: "carol", doubt }, { name: "dave" }]);
     await turn();
     codes.set("users/bob", "RATE_LIMITED");
@@ -62,7 +62,7 @@ test("a message that is dropped during the question causes another", async () =>
     const check = new ReaderCheck({ get: async () => ({}) }, async ({ chat, asked }) => {
         counts.push(asked.count);
         check.note([{ name: chat, doubt: asked === later ? undefined : later }]);
-    });
+    }, () => false);
     check.note([{ name: "bob", doubt }]);
     check.note([{ name: "bob", doubt: later }]);
     await turn();

@@ -15,7 +15,7 @@ struct ReaderCheck {
 }
 
 extension RoostClient {
-    /// Without a connection it tries once. The next connection calls it again.
+    /// Each connection calls it when its receipts are here. An earlier answer would mark messages that have arrived.
     func checkReaders() {
         guard !readerCheck.isAsking, store != nil, login.credentials != nil else { return }
         readerCheck.cancel()
@@ -30,19 +30,23 @@ extension RoostClient {
     /// ``failedSends()`` for those who tell each failure only once. It waits for reasons that are on their way.
     package func explainedFailures() async throws(Failure) -> [FailedSend] {
         let end = now.instant + ReaderCheck.patience
-        while readerCheck.isAsking, now.instant < end, try !failedSends().isEmpty {
+        while now.instant < end, try expectsReasons(), try !failedSends().isEmpty {
             guard await RoostClient.sleep(.milliseconds(20)) else { throw .cancelled }
         }
         return try failedSends()
     }
 
-    /// Returns whether no doubt is left. A reader whose owners are away does not hold up the others.
+    private func expectsReasons() throws(Failure) -> Bool {
+        guard machine?.holdsReceipts == true else { return readerCheck.isAsking }
+        guard connection == .connecting || connection.isConnected else { return false }
+        return try read { try !DeletedReaders($0).doubts().isEmpty }
+    }
+
+    /// Returns false if it must be tried again. A reader whose owners are away does not hold up the others.
     private func askAboutReaders() async -> Bool {
         var unanswered: Set<String> = []
         do {
-            while true {
-                // Receipts are held until `drained`, which asks again.
-                if case .catchingUp = connection { return true }
+            while machine?.holdsReceipts == false {
                 let doubts = try read { try DeletedReaders($0).doubts() }
                 guard let doubt = doubts.first(where: { !unanswered.contains($0.reader) }) else {
                     return doubts.isEmpty
@@ -53,6 +57,7 @@ extension RoostClient {
                     unanswered.insert(doubt.reader)
                 }
             }
+            return true
         } catch {
             report(Failure(error))
             return false

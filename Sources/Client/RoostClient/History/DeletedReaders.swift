@@ -60,9 +60,10 @@ package struct DeletedReaders {
 
     package func take(_ answer: Answer, to asked: Doubt) throws {
         let reader = asked.reader
-        if try doubt(about: reader) == asked { try dropDoubt(about: reader) }
+        let open: Doubt? = try doubt(about: reader)
+        if open == asked { try dropDoubt(about: reader) }
         guard !reader.hasPrefix("~") else {
-            if case .noAccount = answer { try warn(in: reader) }
+            if open != nil, case .noAccount = answer { try warn(in: reader) }
             return
         }
         let upTo: Int64? =

@@ -90,7 +90,6 @@ extension RoostClient {
                 if case .catchingUp(let node) = connection { connection = .online(node: node) }
                 backgroundStep { try Restores($0.history).markOrphans(machine) }
                 catchUp()
-                checkReaders()
             case .presence(let user, let state):
                 if !user.isGroup { emit(.presence(user: user.text, Presence(state))) }
             case .typing(let typing):

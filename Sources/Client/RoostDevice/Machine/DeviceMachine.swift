@@ -80,6 +80,9 @@ public struct DeviceMachine: Sendable {
     /// Whether the session is authenticated now.
     public var isOnline: Bool { session.isOnline }
 
+    /// Whether the receipts of the first or the latest connection are still to come.
+    package var holdsReceipts: Bool { !session.hasDrained }
+
     /// The number of messages that are not `sent` yet, including those with keys.
     public var unsentCount: Int { encryption.draftCount }
 
