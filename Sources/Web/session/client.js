@@ -31,12 +31,10 @@ import { joinTabs } from "./tabs.js";
  * @param {typeof WebSocket} [options.socket]
  * @param {Api} [options.api]
  * @param {boolean} [options.takesOver] Makes a new connection at once, even if a tab has one.
- * @param {typeof import("./restores.js")} [options.restores] A service worker cannot load it when it is needed.
- * @param {typeof import("../files/requests.js")} [options.files] The same.
- * @param {typeof import("../history/destroyed.js")} [options.destroyed] The same.
+ * @param {typeof import("../history/destroyed.js")} [options.destroyed] A service worker cannot load it later.
  */
 export async function openClient(options) {
-    const { user, device, token, node, tell, socket, api = new Api(token), takesOver, restores, files } = options;
+    const { user, device, token, node, tell, socket, api = new Api(token), takesOver } = options;
     const database = await Database.open(options);
     /** @type {import("../device/trust.js").Trust | undefined} */
     let told;
@@ -57,7 +55,7 @@ export async function openClient(options) {
                 throw new Error("its login has ended");
             }
             const account = { user, device, token };
-            return lead({ account, database, api, node, share, term, socket, restores, files });
+            return lead({ account, database, api, node, share, term, socket });
         },
     });
     api.onChange = (method, path) => tabs.send({ hasChanged: true, method, path });

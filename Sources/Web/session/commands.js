@@ -13,6 +13,7 @@ import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { isRecoveryCode, isSameDevice, makeEntry } from "../encryption/chain.js";
 import { entryOf } from "../history/entry.js";
 import { readFrame } from "../protocol/frames.js";
+import { load } from "./late.js";
 
 /** @typedef {import("../device/state.js").State} State */
 /** @typedef {import("../encryption/chain.js").Chain} Chain */
@@ -80,17 +81,17 @@ export class Commands {
 
     /** Returns the code that this new device shows. */
     async startLinking() {
-        return (await import("./linking.js")).startLinking(this.#means);
+        return (await load("./linking.js")).startLinking(this.#means);
     }
 
     /** @param {string} typed The new device's code. Warn the person first: it will read all messages. */
     async addDevice(typed) {
-        return (await import("./linking.js")).addDevice(this.#means, typed);
+        return (await load("./linking.js")).addDevice(this.#means, typed);
     }
 
     /** @param {string} device One that was just added. @param {import("../history/body.js").NamedFile} file */
     async sendHistory(device, file) {
-        return (await import("./linking.js")).sendHistory(this.#means, device, file);
+        return (await load("./linking.js")).sendHistory(this.#means, device, file);
     }
 
     /** @param {string} id @param {string} password */
@@ -136,13 +137,13 @@ export class Commands {
     }
 
     async forBackup() {
-        const { forBackup } = await import("../device/recovery.js");
+        const { forBackup } = await load("../device/recovery.js");
         return this.#do(forBackup);
     }
 
     /** @param {Parameters<typeof import("../device/recovery.js").takeRecovery>[1]} recovery */
     async takeRecovery(recovery) {
-        const { takeRecovery } = await import("../device/recovery.js");
+        const { takeRecovery } = await load("../device/recovery.js");
         return this.#do((state) => takeRecovery(state, recovery));
     }
 
@@ -155,7 +156,7 @@ export class Commands {
         const announced = await this.#do((state) => state.people.get(user)?.newIdentity);
         const identity = announced ? fromBase64(announced, 32) : other.heads[1];
         if (!own.heads[1] || !identity) throw new Refusal("NO_KEYS", `${user} has no keys yet`);
-        const { safetyNumber } = await import("../encryption/safety-number.js");
+        const { safetyNumber } = await load("../encryption/safety-number.js");
         this.#shown.set(user, toBase64(identity));
         return safetyNumber(own.heads[1], identity);
     }
@@ -238,17 +239,17 @@ export class Commands {
 
     /** @param {string} name @param {string[]} members */
     async createGroup(name, members) {
-        return (await import("./new-members.js")).createGroup(this.#means, name, members);
+        return (await load("./new-members.js")).createGroup(this.#means, name, members);
     }
 
     /** @param {string} group @param {string[]} names */
     async addMembers(group, names) {
-        return (await import("./new-members.js")).addMembers(this.#means, group, names);
+        return (await load("./new-members.js")).addMembers(this.#means, group, names);
     }
 
     /** @param {string} group */
     async openLink(group) {
-        return (await import("./new-members.js")).openLink(this.#means, group);
+        return (await load("./new-members.js")).openLink(this.#means, group);
     }
 
     /**

@@ -8,6 +8,7 @@ import { systemRandomness } from "../encryption/randomness.js";
 import { states } from "../encryption/report.js";
 import { Commands } from "./commands.js";
 import { Connection } from "./connection.js";
+import { load } from "./late.js";
 import { ReaderCheck } from "./readers.js";
 
 /** How often to look for messages whose time is over. */
@@ -26,12 +27,10 @@ const askingPauseMs = 30_000;
  * @param {(event: import("./client.js").Event) => void} options.share
  * @param {import("./tabs.js").Term} options.term
  * @param {typeof WebSocket} [options.socket]
- * @param {typeof import("./restores.js")} [options.restores] A service worker cannot load it when it is needed.
- * @param {typeof import("../files/requests.js")} [options.files] The same.
  * @returns {Promise<import("./tabs.js").Leader>}
  */
-export async function lead({ account, database, api, node, share, term, socket, restores, files }) {
-    const requests = async () => files ?? import("../files/requests.js");
+export async function lead({ account, database, api, node, share, term, socket }) {
+    const requests = () => load("../files/requests.js");
     /** @param {unknown} error */
     const fail = (error) => console.warn("A change of the history has failed.", error);
     /** @param {import("../history/store.js").Changed} changed */
@@ -47,9 +46,9 @@ export async function lead({ account, database, api, node, share, term, socket, 
     await database.claim(term.id);
     const records = await loadRecords(database, term.id, () => share({ type: "keysLost" }));
     const device = await Device.open(account, records, systemRandomness);
-    // A browser may remember that an address has failed.
-    const loadRestores = async () => (restores ??= await import("./restores.js")
-        .catch(() => import(`./restores.js#${Date.now()}`)).catch(fail));
+    /** @type {typeof import("./restores.js") | void} */
+    let restores;
+    const loadRestores = async () => (restores ??= await load("./restores.js").catch(fail));
     const connection = new Connection({
         device, api, node, socket,
         async prepare(welcome) {

@@ -1,14 +1,24 @@
 import { loadAccount } from "../account/account.js";
 import { Api } from "../api/api.js";
+import * as recovery from "../device/recovery.js";
+import * as safetyNumber from "../encryption/safety-number.js";
 import * as files from "../files/requests.js";
 import * as destroyed from "../history/destroyed.js";
 import { openClient } from "../session/client.js";
+import { provide } from "../session/late.js";
+import * as linking from "../session/linking.js";
+import * as newMembers from "../session/new-members.js";
 import * as restores from "../session/restores.js";
 import { Names } from "../wording/names.js";
 
 /** Browsers end a service worker after about 30 seconds. */
 const waitMaxMs = 20_000;
 const shownMax = 5;
+
+provide({
+    "./linking.js": linking, "./new-members.js": newMembers, "./restores.js": restores,
+    "../device/recovery.js": recovery, "../encryption/safety-number.js": safetyNumber, "../files/requests.js": files,
+});
 
 /**
  * Fetches, decrypts and stores the waiting messages after a push, and returns those that were read on no device. The
@@ -18,7 +28,7 @@ export async function fetchUnread() {
     const account = await loadAccount();
     if (!account?.token) return undefined;
     const node = location.origin.replace(/^http/, "ws");
-    const client = await openClient({ ...account, node, tell() {}, takesOver: true, restores, files, destroyed });
+    const client = await openClient({ ...account, node, tell() {}, takesOver: true, destroyed });
     try {
         const catchUp = async () => {
             await client.catchUp();
