@@ -30,16 +30,18 @@ extension RoostClient {
     /// ``failedSends()`` for those who tell each failure only once. It waits for reasons that are on their way.
     package func explainedFailures() async throws(Failure) -> [FailedSend] {
         let end = now.instant + ReaderCheck.patience
-        while now.instant < end, try expectsReasons(), try !failedSends().isEmpty {
+        while now.instant < end, try expectsReasons() {
             guard await RoostClient.sleep(.milliseconds(20)) else { throw .cancelled }
         }
         return try failedSends()
     }
 
     private func expectsReasons() throws(Failure) -> Bool {
-        guard machine?.holdsReceipts == true else { return readerCheck.isAsking }
-        guard connection == .connecting || connection.isConnected else { return false }
-        return try read { try !DeletedReaders($0).doubts().isEmpty }
+        if case .stopped = connection { return false }
+        guard readerCheck.isAsking || machine?.holdsReceipts == true else { return false }
+        let doubted: [String] = try read { try DeletedReaders($0).doubts().map(\.reader) }
+        guard !doubted.isEmpty else { return false }
+        return try failedSends().contains { doubted.contains($0.conversation) }
     }
 
     /// Returns false if it must be tried again. A reader whose owners are away does not hold up the others.
@@ -52,6 +54,7 @@ extension RoostClient {
                     return doubts.isEmpty
                 }
                 if let answer = await lookUp(reader: doubt.reader) {
+                    guard machine?.holdsReceipts == false else { break }
                     try step { try DeletedReaders($0.history).take(answer, to: doubt) }
                 } else {
                     unanswered.insert(doubt.reader)

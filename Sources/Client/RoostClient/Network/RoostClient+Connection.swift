@@ -54,6 +54,7 @@ extension RoostClient {
                     try Restores(step.history).receive(input.frames, &machine)
                     for frame in input.frames where !AccountWatch.isHint(frame) { machine?.received(frame, now: now) }
                 }
+                if input.frames.contains(.drained) { checkReaders() }
             }
             if network.link === link { AccountWatch.receive(input.frames, by: self) }
             if network.link === link, let end = input.end { ended(end) }

@@ -14,7 +14,6 @@ extension RoostClient {
         let value: Value
         let step: Step
         var isMachineAhead = false
-        let heldReceipts: Bool = machine?.holdsReceipts == true
         do {
             (value, step) = try read { history in
                 if machine == nil, login.device != nil { machine = try restoreMachine(from: history) }
@@ -35,7 +34,7 @@ extension RoostClient {
         }
         step.history.effects.events.forEach(emit)
         for work in step.followUps { work() }
-        if step.history.effects.hasDoubts || heldReceipts && machine?.holdsReceipts == false { checkReaders() }
+        if step.history.effects.hasDoubts { checkReaders() }
         updateState()
         setTimer()
         wakeWaiters()
