@@ -14,6 +14,14 @@ struct ReaderCheck {
     func cancel() { task?.cancel() }
 }
 
+/// What the nodes say of a person or a group that exists.
+private struct Reader: Decodable {
+    let releasedAtMs: Int64?
+    let returnedAtMs: Int64?
+
+    var answer: DeletedReaders.Answer { .account(releasedAtMs: [releasedAtMs, returnedAtMs].compactMap { $0 }.max()) }
+}
+
 extension RoostClient {
     /// Each connection calls it when its receipts are here. An earlier answer would mark messages that have arrived.
     func checkReaders() {
@@ -69,15 +77,10 @@ extension RoostClient {
 
     /// `nil` if the nodes have not said it.
     private func lookUp(reader: String) async -> DeletedReaders.Answer? {
-        struct Person: Decodable {
-            let releasedAtMs: Int64?
-            let returnedAtMs: Int64?
-        }
         do throws(Failure) {
             let (path, code) = reader.hasPrefix("~") ? ("groups", "UNKNOWN_GROUP") : ("users", "UNKNOWN_USER")
-            let person = try await find("/v1/\(path)/\(Self.address(reader).text)", Person.self, missing: code)
-            guard let person else { return .noAccount }
-            return .account(releasedAtMs: [person.releasedAtMs, person.returnedAtMs].compactMap { $0 }.max())
+            let person = try await find("/v1/\(path)/\(Self.address(reader).text)", Reader.self, missing: code)
+            return person?.answer ?? .noAccount
         } catch {
             return nil
         }
