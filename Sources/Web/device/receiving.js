@@ -111,7 +111,7 @@ async function open(state, incoming) {
     // A message that was left out of a group names its author.
     const endsGap = kind === "EXPIRED" && lostFrom > 0 && isGroup(to) === isGroup(place.author);
     // Not earlier: the person's `read` covers all that has arrived.
-    state.updates.push({ type: "arrived", place, lostFrom, endsGap, isControl: kind === "CONTROL" });
+    state.updates.push({ type: "arrived", place, lostFrom, endsGap });
     if (kind === "EXPIRED") {
         // The notice does not say to whom another device of this account had written.
         if (place.received && !endsGap) state.show(place, { type: "event", event: { event: "expired" } });

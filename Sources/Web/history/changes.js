@@ -17,7 +17,7 @@ import { isBarred } from "./writers.js";
  * set one.
  *
  * @typedef {{ type: "message", message: Message } |
- *     { type: "arrived", place: Place, lostFrom: number, endsGap?: boolean, isControl?: boolean } |
+ *     { type: "arrived", place: Place, lostFrom: number, endsGap?: boolean } |
  *     { type: "returned", place: Place } | { type: "progress", id: number, fields: Partial<Entry> } |
  *     { type: "sent", id: number, sentAtMs?: number } | { type: "refused", id: number, code: string } |
  *     { type: "receipt" | "groupReceipt", receipt: any } | { type: "newcomer", chat: string, tells: boolean } |
@@ -60,7 +60,7 @@ export class Changes {
             case "message":
                 await this.own.written(update.message);
                 return this.#messages.addOnce(update.message);
-            case "arrived": return this.store.follow(update.place, update);
+            case "arrived": return this.store.follow(update.place, update.lostFrom, update.endsGap);
             case "keepPlace": return this.#messages.keepPlace(update.place, update.about);
             case "returned": return this.own.returned(update.place);
             case "progress": return this.own.progress(update.id, update.fields);

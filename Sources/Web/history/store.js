@@ -172,19 +172,16 @@ export class Store {
      * Follows a stream, and tells of messages that will never arrive.
      *
      * @param {Place} place
-     * @param {{ lostFrom: number, endsGap?: boolean, isControl?: boolean }} arrival With `endsGap`, the message itself
-     *     is lost. Another device may have it unread, so no `read` covers it.
+     * @param {number} lostFrom
+     * @param {boolean} endsGap The message itself is lost. Another device may have it unread, so no `read` covers it.
      */
-    async follow({ chat: name, received, origin, atMs }, { lostFrom, endsGap = false, isControl }) {
+    async follow({ chat: name, received, origin, atMs }, lostFrom, endsGap = false) {
         // A copy has the number of its original.
         const address = received ?? (lostFrom && origin);
         if (!address) return;
         const chat = await this.chat(name);
         const before = chat.stored[streamOf(address)] ?? 0;
         if (received && !endsGap) raise(chat.stored, received);
-        // A `read` of what nobody sees would show unnoticed when the person looks.
-        const isSilent = isControl && !lostFrom && (chat.seen[streamOf(address)] ?? 0) >= before;
-        if (isSilent) raise(chat.seen, address);
         const count = lostFrom > 0 ? address[2] + Number(endsGap) - Math.max(lostFrom, before + 1) : 0;
         if (count <= 0) return;
         const event = { event: "lost", count };

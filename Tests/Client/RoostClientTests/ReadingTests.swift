@@ -39,11 +39,10 @@ struct ReadingTests {
         #expect(try history.run { try $0.markRead("bob").isEmpty })
     }
 
-    @Test func `a control message is read only with the next one that shows`() throws {
+    /// Nodes that have restarted count it as unread until then.
+    @Test func `a control message is read when the person looks`() throws {
         try history.receive(.lifetimes([]))
-        #expect(try history.run { try $0.markRead("bob").isEmpty })
-        try history.receive(.text("2"))
-        #expect(try history.run { try $0.markRead("bob").map(\.number) } == [2])
+        #expect(try history.run { try $0.markRead("bob").map(\.number) } == [1])
     }
 
     @Test func `a read mark of another device may overtake the messages`() throws {

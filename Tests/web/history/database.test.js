@@ -180,17 +180,6 @@ if (typeof document !== "undefined") {
         await database.change(async ({ store }) => same(Object.values((await store.chat("jonas")).stored), [1]));
     }));
 
-    test("a control message is read only with one that shows", () => withDatabase(async (database) => {
-        const control = (/** @type {number} */ n) => [{ ...received(n)[0], isControl: true }];
-        const reads = async () => (await database.see("jonas", Infinity)).streams.map(([, , n]) => n);
-        await save(database, [received(1), control(2)]);
-        same(await reads(), [2]);
-        await save(database, [control(3), control(4)]);
-        same(await reads(), []);
-        await save(database, [received(5)]);
-        same([await unread(database), await reads()], [[1], [5]]);
-    }));
-
     test("the refusal of a repeated deletion is told", () => withDatabase(async (database) => {
         const sent = { type: "progress", id: 1, fields: { message: toBase64(idOf(1)) } };
         const deletions = [2, 3].map((id) => own(id, { type: "deletion", about: idOf(1) }));

@@ -8,8 +8,7 @@ import RoostFiles
 extension History {
     /// Takes a message that was decrypted. Each payload counts once.
     package func receive(_ content: Content, hash: MessageID, _ arrival: Arrival) throws {
-        // A `read` of what nobody sees would show unnoticed when the person looks.
-        let isRead: Bool = try !content.isControl && advance(arrival.position, in: arrival.conversation).isRead
+        let isRead = try advance(arrival.position, in: arrival.conversation).isRead
         if try EarlierMessages(self).contains(hash, arrival), try !hasRead(hash) { return }
         guard try run("INSERT OR IGNORE INTO payload (hash) VALUES (?)", [hash.data]) > 0 else {
             return try Resends(self).receiveCopy(hash, arrival)
