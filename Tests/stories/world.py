@@ -100,10 +100,10 @@ class World(contextlib.ExitStack):
         """The first answer to `METHOD PATH` that does not ask for another try."""
         def attempt():
             answer = request(method, site.node.url + path, body, token=token)
-            return answer.status != 503 and answer
+            return answer.status not in (429, 503) and answer
 
         method, path = line.split()
-        return self.wait_for(f"another answer than 503 to {line}", attempt, 0.2)
+        return self.wait_for(f"another answer than 429 or 503 to {line}", attempt, 0.2)
 
     def log_in(self, name):
         body = {"name": name, "password": self.model.holder(name).password}

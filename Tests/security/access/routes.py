@@ -31,11 +31,11 @@ def begin(node, port, path, method, token, body=b"[", length=1):
     return connection
 
 
-def answer_to(connection):
+def answer_to(connection, errors=(429, 500)):
     with contextlib.closing(connection):
         answer = connection.getresponse()
         body = answer.read()
-    assert answer.status not in (429, 500), body
+    assert answer.status not in errors, body
     return answer.status, body
 
 

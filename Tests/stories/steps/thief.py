@@ -42,11 +42,20 @@ def is_missing(status, body):
     return status == 405 or NO_ROUTE in body
 
 
+def call(world, node, route, token):
+    """Several thefts in a row reach a rate limit, whose answer says nothing about the token."""
+    def attempt():
+        found = answer_to(begin(node, *route, token), errors=(500,))
+        return found[0] != 429 and found
+
+    return world.wait_for(f"another answer than 429 to {route}", attempt, 0.5)
+
+
 def expect_ended(world, name, tokens):
     """No route of any region takes one of the tokens. One that is for anybody answers as it does to anybody."""
     def answer(site, route, token):
         def attempt():
-            found = answer_to(begin(site.node, *route, token))
+            found = call(world, site.node, route, token)
             return (found[0] != 503 or ROWS[route] == "anybody") and found
 
         return world.wait_for(f"another answer than 503 to {route}", attempt, 0.2)
@@ -117,9 +126,9 @@ class Thief(Holder):
     def send(self, line, body):
         def attempt():
             answer = Holder.send(self, line, body)
-            return answer.status != 503 and answer
+            return answer.status not in (429, 503) and answer
 
-        return self.world.wait_for(f"another answer than 503 to {line}", attempt, 0.2)
+        return self.world.wait_for(f"another answer than 429 or 503 to {line}", attempt, 0.2)
 
     def connect_sign_on(self):
         world = self.world
@@ -147,7 +156,7 @@ class Thief(Holder):
         name, earlier = self.account.name, CALLERS.setdefault(self.world, set())
         for route in ROUTES:
             if route[2] == "GET" or (name, proof) not in earlier:
-                is_refused = is_refusal(*answer_to(begin(self.account.node, *route, self.device.token)))
+                is_refused = is_refusal(*call(self.world, self.account.node, route, self.device.token))
                 self.world.expect(not is_refused, TABLE_RULE, f"{route} refuses a login of {name}")
         earlier.add((name, proof))
 
