@@ -12,7 +12,7 @@ const folders = [
 ];
 
 /** Statements and calls. A type in a comment loads nothing. */
-const importPattern = /\b(?:from|import)\s*\(?\s*["'`]([./][^"'`]*\.js)["'`]/g;
+const importPattern = /\b(?:from|import|load)\s*\(?\s*["'`]([./][^"'`]*\.js)["'`]/g;
 
 /** @param {string} path @param {string} text @returns {string[]} The paths that the module imports. */
 function importsOf(path, text) {

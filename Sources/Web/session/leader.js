@@ -42,7 +42,10 @@ export async function lead({ account, database, api, node, share, term, socket }
     };
     /** @param {import("../history/changes.js").Update} update */
     const apply = async (update) => report(await database.change(async (all) => void (await all.apply(update))));
-    const readers = new ReaderCheck(api, apply, () => device.session.holdsReceipts);
+    // As a step of the device, an answer is stored behind the receipts.
+    const readers = new ReaderCheck(api, (answer) => connection.ask(({ state, session }) => {
+        if (!session.holdsReceipts) state.updates.push(answer);
+    }), () => device.session.holdsReceipts);
     await database.claim(term.id);
     const records = await loadRecords(database, term.id, () => share({ type: "keysLost" }));
     const device = await Device.open(account, records, systemRandomness);

@@ -72,8 +72,7 @@ export class ReaderCheck {
         try {
             for (let doubt = this.#doubts.get(name); doubt; doubt = this.#doubts.get(name)) {
                 if (this.#awaitsReceipts()) break;
-                const answer = await askAboutReader(this.#api, name, doubt);
-                if (!this.#awaitsReceipts()) await this.#save(answer);
+                await this.#save(await askAboutReader(this.#api, name, doubt));
             }
         } catch (error) {
             console.info("The nodes have not said whether an account exists.", error);

@@ -41,7 +41,7 @@ test("a doubt stays until the nodes answer, and does not hold up another", async
     same(saved, ["carol", "bob"]);
 });
 
-test("no question is asked and no answer taken while receipts are held", async () => {
+test("no question is asked while receipts are held", async () => {
     const saved = /** @type {string[]} */ ([]);
     let isHeld = true;
     const check = new ReaderCheck({ get: async () => ({}) }, async ({ chat }) => {
@@ -50,11 +50,6 @@ test("no question is asked and no answer taken while receipts are held", async (
     }, () => isHeld);
     check.note([{ name: "bob", doubt }]);
     await check.ask();
-    same(saved, []);
-    isHeld = false;
-    const asking = check.ask();
-    isHeld = true;
-    await asking;
     same(saved, []);
     isHeld = false;
     await check.ask();
