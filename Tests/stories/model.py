@@ -135,6 +135,8 @@ class Model:
         # The day and the possible regions of each file, by the time of its step, as long as the nodes must have it.
         self.files = {}
         self.day = 0
+        # The times of the steps in which weeks have passed.
+        self.pauses = []
 
     def holder(self, name):
         """The account that has the name, or had it last."""
