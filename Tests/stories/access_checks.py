@@ -57,6 +57,8 @@ def try_grants(world, owner, is_shut_out=False):
         if kind == "file" or (is_open and kind in ("device", "code")):
             continue
         should_open = is_open and not is_shut_out
+        if should_open and kind == "token" and world.model.may_be_removed(made):
+            continue
         rule = f"an open {kind} works" if should_open else f"an ended {kind} stays ended"
         for region in world.model.regions:
             detail = f"that of {owner.name} from step {made}, in {region}"

@@ -193,6 +193,10 @@ class Model:
             due={reader: list(reader.devices) for reader in readers}, allowed=[author, *readers, *others],
             has_file=has_file))
 
+    def may_be_removed(self, made):
+        """A login that never connects can go after 30 days and a week's warning, which takes three pauses."""
+        return sum(pause > made for pause in self.pauses) >= 3
+
     def end_files(self, name):
         """The nodes delete them with the account, or when its name is freed."""
         for message in self.messages:

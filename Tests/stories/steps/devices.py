@@ -243,7 +243,8 @@ class LogOut(ChangePassword):
     needs = ("renew_token",)
 
     def allowed(self, model):
-        return model.is_active(self.name) and model.holder(self.name).open("token")
+        return model.is_active(self.name) and any(
+            not model.may_be_removed(made) for _, made in model.holder(self.name).open("token"))
 
     def perform(self, world):
         require(world, "user", "log-out")
@@ -260,7 +261,9 @@ class RenewToken(ChangePassword):
 
     def perform(self, world):
         for _, time in world.model.holder(self.name).open("token"):
-            world.route(world.home(self.name), "DELETE /v1/sessions", token=world.results[time]).ok()
+            answer = world.route(world.home(self.name), "DELETE /v1/sessions", token=world.results[time])
+            if not (answer.status == 401 and world.model.may_be_removed(time)):
+                answer.ok()
         world.keep(world.log_in(self.name))
 
     def note(self, model):

@@ -173,10 +173,6 @@ class PassWeeks(Step):
     def note(self, model):
         model.day += self.days
         model.pauses.append(model.now)
-        # A login that never connects may be removed after 30 days and a week's warning, which takes three pauses.
-        for account in model.accounts:
-            if any(sum(pause > made for pause in model.pauses) >= 3 for _, made in account.open("token")):
-                account.forget("token")
         model.files = {time: file for time, file in model.files.items() if model.day - file[0] < FILE_DAYS}
         for region in model.regions.values():
             region.end("invitation")
