@@ -11,15 +11,14 @@ import contextlib
 import os
 import pathlib
 import re
-import socket
 import subprocess
-import threading
 import urllib.parse
 
 from harness import nodes, packages
 from harness.build import IS_LONG
 from harness.http_client import request
 from harness.people import Chat
+from harness.tap import Tap
 from harness.waiting import PATIENCE, wait_for
 
 packages.modules("crypto")
@@ -30,41 +29,7 @@ MEMBER_BYTES_MAX = 4000
 TEXT = "good morning, everybody"
 
 
-class Relay:
-    """Stands in for a node, and records both directions of each connection."""
-
-    def __init__(self, node):
-        self.listener = socket.create_server(("127.0.0.1", 0))
-        self.url = f"http://127.0.0.1:{self.listener.getsockname()[1]}"
-        self.connections = []
-        self.sockets = contextlib.ExitStack()
-        self.acceptor = threading.Thread(target=self.accept, args=[urllib.parse.urlsplit(node.url).port], daemon=True)
-        self.acceptor.start()
-
-    def close(self):
-        self.listener.shutdown(socket.SHUT_RDWR)
-        self.acceptor.join()
-        self.listener.close()
-        self.sockets.close()
-
-    def accept(self, port):
-        with contextlib.suppress(OSError):
-            while True:
-                client = self.sockets.enter_context(self.listener.accept()[0])
-                node = self.sockets.enter_context(socket.create_connection(("127.0.0.1", port)))
-                sent, received = bytearray(), bytearray()
-                self.connections.append((sent, received))
-                for way in (client, node, sent), (node, client, received):
-                    threading.Thread(target=self.forward, args=way, daemon=True).start()
-
-    @staticmethod
-    def forward(source, target, record):
-        with contextlib.suppress(OSError):
-            while data := source.recv(65536):
-                record += data
-                target.sendall(data)
-            target.shutdown(socket.SHUT_WR)
-
+class Relay(Tap):
     def requests(self):
         """The requests of each connection but the WebSocket."""
         found = [re.findall(rb"((?:GET|POST|PUT) /\S+) HTTP/1.1\r\n", sent) for sent, _ in self.connections]

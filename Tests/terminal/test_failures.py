@@ -9,12 +9,14 @@ import re
 import signal
 import sqlite3
 import subprocess
+import time
 
 import pytest
 
 from harness import build, nodes
 from harness.memory_s3 import MemoryS3
 from harness.operating import admin_request, finish, run
+from harness.tap import Tap
 from harness.waiting import PATIENCE, wait_for
 
 LOGIN = ["--register", "--password", "correct horse"]
@@ -158,6 +160,30 @@ def test_a_deleted_account_is_named_once_the_nodes_have_said_so(acquainted, pers
     chat = person("alice", node, registers=False)
     chat.enter("/to bob", "/history")
     chat.prints("the account of bob was deleted")
+
+
+def test_an_answer_about_an_account_waits_for_the_receipts_of_a_new_connection(acquainted, tmp_path):
+    node, _, bob = acquainted()
+    question = b"GET /v1/users/bob "
+    with contextlib.closing(Tap(node)) as tap, contextlib.ExitStack() as stack:
+        carol = Device("carol", tap, tmp_path, stack)
+        bob.roost("send", "carol", "hello")
+        assert carol.texts(1) == ["hello"]
+        carol.roost("send", "bob", "too late")
+        operate(node, "delete", "bob", "--yes")
+        tap.connections.clear()
+        tap.holds = lambda sent: question in sent
+        _, output = carol.start("listen")
+        wait_for("the answer", lambda: any(question in sent and got for sent, got in tap.connections))
+        before = output()
+        node.kill()
+        wait_for("a lost connection", lambda: output() != before)
+        tap.holds = lambda _: False
+        # Nothing shows that a client has dropped an answer.
+        time.sleep(1)
+        assert carol.reasons() == ["dropped"]
+        restart(node)
+        wait_for("the reason", lambda: carol.reasons() == ["accountDeleted"] and not carol.doubts())
 
 
 def test_a_reason_of_release_0_7_is_neutral_until_it_is_checked(acquainted):

@@ -208,7 +208,8 @@ export async function apply(state, { place, device, kind, to }, content, message
     if (kind !== "CONTROL" || content.type !== "unknown") state.show(place, content, message);
     // A message that has waited missed the questions after a lost time.
     const hasWaited = place.atMs <= (state.self.restores?.at(-1)?.notedAtMs ?? -Infinity) + minute;
-    if (hasWaited && !kind && writer.user === state.user && to !== state.user) {
+    if (hasWaited && !kind && ["text", "file", "unknown"].includes(content.type)
+        && writer.user === state.user && to !== state.user) {
         state.updates.push({ type: "doubt", chat: to, atMs: place.atMs });
     }
     if (content.type === "group keys") {

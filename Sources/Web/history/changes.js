@@ -24,9 +24,10 @@ import { isBarred } from "./writers.js";
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
  *     { type: "doubt", chat: string, atMs: number } | { type: "blocked", chat: string } |
  *     { type: "beyondRepair", chat: string } |
- *     { type: "restored", chat: string, lostMs: number[] } | import("../session/readers.js").Answer |
+ *     { type: "restored", chat: string, lostMs: number[] } |
+ *     (import("../session/readers.js").Answer & { atMs: number }) |
  *     { type: "identityAccepted", chat: string, reader: string } | { type: "notSentAgain", id: number, chat: string } |
- *     { type: "started" } | { type: "keepPlace", place: Place, about?: string } |
+ *     { type: "keepPlace", place: Place, about?: string } |
  *     { type: "read", read: any } | { type: "withdrawn", id: number } |
  *     { type: "done" | "mayBeLost", key: number }} Update
  */
@@ -81,7 +82,6 @@ export class Changes {
             case "mayBeLost": return this.own.markRestored(update.key);
             case "doubt": return this.marks.doubt(update);
             case "account": return this.marks.takeAccount(update);
-            case "started": return this.marks.doubtUnchecked();
             case "newcomer": return this.#tellLifetimes(update.chat, update.tells);
             case "restored": {
                 const chat = await this.store.chat(update.chat);

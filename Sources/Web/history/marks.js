@@ -92,15 +92,17 @@ export class Marks {
     /**
      * Takes the nodes' answer to a doubt. It holds up to a time, because the name can get another holder.
      *
-     * @param {import("../session/readers.js").Answer} answer
+     * @param {import("../session/readers.js").Answer & { atMs: number }} answer
      */
-    async takeAccount({ chat: name, asked, deletedUpToMs }) {
+    async takeAccount({ chat: name, asked, deletedUpToMs, atMs }) {
         const chat = await this.#store.chat(name);
         const { doubt } = chat;
         if (doubt?.count === asked.count) chat.doubt = undefined;
         if (deletedUpToMs <= (chat.deletedUpToMs ?? 0)) return;
         if (name.startsWith("~")) {
-            if (doubt) await this.#noteGone(name);
+            if (!doubt) return;
+            await this.warn("groupGone", { chat: name, author: this.#user, atMs }, ({ tick, loss }) =>
+                tick === ticks.sent && (!loss || loss.reason === "restored"));
             return;
         }
         chat.deletedUpToMs = deletedUpToMs;
@@ -109,14 +111,22 @@ export class Marks {
         }
     }
 
-    /** @param {string} chat A group. One line covers all messages above it. */
-    async #noteGone(chat) {
+    /**
+     * Adds a line about own messages in a group. One line covers all messages above it.
+     *
+     * @param {string} event
+     * @param {{ chat: string, author: string, atMs: number }} line
+     * @param {(entry: Entry) => boolean} isMeant
+     */
+    async warn(event, { chat, author, atMs }, isMeant) {
+        const { ticking } = await this.#store.chat(chat);
         const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([chat, 0], [chat, Infinity]), "prev");
-        const [last] = await collect(cursor, 1, ({ event, tick, loss }) =>
-            event?.event === "groupGone" || (tick === ticks.sent && (!loss || loss.reason === "restored")));
-        if (!last?.tick) return;
-        const event = { event: "groupGone" };
-        await this.#store.append({ chat, author: this.#user, atMs: Date.now(), type: "event", text: "", event });
+        let unseen = ticking ? 1000 : Infinity;
+        const [last] = await collect(cursor, 1, (one) => one.event?.event === event || isMeant(one) || !--unseen);
+        if (!last || last.event?.event === event) return;
+        // Further up, any own message that not all have read counts.
+        if (unseen === 0 && !ticking?.length) return;
+        await this.#store.append({ chat, author, atMs, type: "event", text: "", event: { event } });
     }
 
     /** Release 0.7 and earlier named a deleted account without asking. */

@@ -173,7 +173,7 @@ export class Messages {
     }
 
     /**
-     * A former member cannot report what it lacks. One line covers all messages above it, whoever goes later.
+     * A former member cannot report what it lacks.
      *
      * @param {Entry} entry
      */
@@ -183,18 +183,9 @@ export class Messages {
         // A group that this person is known to be out of is not lost.
         if (isOut) (await this.#store.chat(chat)).doubt = undefined;
         if (isOut || gone.length === 0) return;
-        const { ticking } = await this.#store.chat(chat);
-        const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([chat, 0], [chat, Infinity]), "prev");
-        let unseen = ticking ? 1000 : Infinity;
         // The echo of a message can come before its `sent`.
-        const [last] = await collect(cursor, 1, (one) => one.event?.event === "readerLeft" || one.tick === ticks.sent
-            || (one.tick < ticks.sent && one.received) || --unseen === 0);
-        if (!last || last.event?.event === "readerLeft") return;
-        // Further up, any own message that not all have read counts.
-        if (unseen === 0 && !ticking?.length) return;
-        await this.#store.append({
-            chat, author: gone[0], atMs, type: "event", text: "", event: { event: "readerLeft" },
-        });
+        await this.#marks.warn("readerLeft", { chat, author: gone[0], atMs }, ({ tick = Infinity, received }) =>
+            tick === ticks.sent || (tick < ticks.sent && !!received));
     }
 
     /**

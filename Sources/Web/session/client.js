@@ -6,6 +6,7 @@ import { contentOf } from "../history/body.js";
 import { Database } from "../history/database.js";
 import { isBarred, isOpenToMembers } from "../history/writers.js";
 import { Commands } from "./commands.js";
+import { load } from "./late.js";
 import { lead } from "./leader.js";
 import { joinTabs } from "./tabs.js";
 
@@ -128,7 +129,7 @@ export async function openClient(options) {
             tabs.send({ tasks: true, hurry: true });
         },
         /** @param {import("../history/body.js").NamedFile} file */
-        loadFile: async (file) => (await import("../files/requests.js")).loadFile(api, database, file, share),
+        loadFile: async (file) => (await load("../files/requests.js")).loadFile(api, database, file, share),
         /** Asks the server what was read on other devices meanwhile. */
         async compareUnread() {
             const chats = await database.chats();

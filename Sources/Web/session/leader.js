@@ -40,11 +40,9 @@ export async function lead({ account, database, api, node, share, term, socket }
         if (changed.hasTasks) takeTasks();
         readers.note(changed.chats);
     };
-    /** @param {import("../history/changes.js").Update} update */
-    const apply = async (update) => report(await database.change(async (all) => void (await all.apply(update))));
     // As a step of the device, an answer is stored behind the receipts.
-    const readers = new ReaderCheck(api, (answer) => connection.ask(({ state, session }) => {
-        if (!session.holdsReceipts) state.updates.push(answer);
+    const readers = new ReaderCheck(api, (take) => connection.ask(({ state }) => {
+        for (const answer of take()) state.updates.push({ ...answer, atMs: state.nowMs + state.self.clockMs });
     }), () => device.session.holdsReceipts);
     await database.claim(term.id);
     const records = await loadRecords(database, term.id, () => share({ type: "keysLost" }));
@@ -158,7 +156,8 @@ export async function lead({ account, database, api, node, share, term, socket }
 
     takeTasks();
     connection.open();
-    apply({ type: "started" }).then(async () => readers.note(await database.chats())).catch(fail);
+    database.change(({ marks }) => marks.doubtUnchecked()).then(report)
+        .then(async () => readers.note(await database.chats())).catch(fail);
     const asking = setInterval(() => device.session.isOnline && readers.ask(), askingPauseMs);
     const ending = setInterval(() => database.removeEnded(Date.now()).then(report, fail), endingPauseMs);
     return {

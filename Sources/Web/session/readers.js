@@ -42,7 +42,8 @@ export class ReaderCheck {
 
     /**
      * @param {Api} api
-     * @param {(answer: Answer) => Promise<void>} save It must `note` the chats that it changes.
+     * @param {(take: () => Answer[]) => Promise<void>} save It takes the answer in the step that stores it, and must
+     *     `note` the chats that it changes.
      * @param {() => boolean} awaitsReceipts Meanwhile an answer would mark messages that have arrived.
      */
     constructor(api, save, awaitsReceipts) {
@@ -72,7 +73,8 @@ export class ReaderCheck {
         try {
             for (let doubt = this.#doubts.get(name); doubt; doubt = this.#doubts.get(name)) {
                 if (this.#awaitsReceipts()) break;
-                await this.#save(await askAboutReader(this.#api, name, doubt));
+                const answer = await askAboutReader(this.#api, name, doubt);
+                await this.#save(() => (this.#awaitsReceipts() ? [] : [answer]));
             }
         } catch (error) {
             console.info("The nodes have not said whether an account exists.", error);

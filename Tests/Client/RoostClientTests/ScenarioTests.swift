@@ -114,6 +114,7 @@ private final class ScenarioDevice {
             if event == "destroyed" { receipt.key = StreamKey(device: 0x5f0c_2a91_d3e4_b687, stream: 77) }
             receipt.expired = NumberRuns([try #require(NumberRuns.Run(from: number(rest[1]), upTo: number(rest[2])))])
             try history.receive(receipt)
+        case "doubt": try DeletedReaders(history).doubt(chat, at: test.now)
         case "ask": asked = try DeletedReaders(history).doubts().first { $0.reader == chat }
         case "answer":
             let released = rest.dropFirst().first.map { Int64(time($0).milliseconds) }
@@ -203,6 +204,7 @@ private final class ScenarioDevice {
         case .lifetimeChanged(let seconds): return "(lifetime \(seconds))"
         case .unknown where message.note == .newIdentity: return "(new identity of \(message.author))"
         case .unknown where message.note == .readerLeft: return "(without \(message.author))"
+        case .unknown where message.note == .groupGone: return "(groupGone)"
         case .unknown where message.note == .notSentAgain: return "(notSentAgain)"
         case .groupChanged(let change): return "(\(change.event.rawValue))"
         case .missing where message.note == .expired: return "(expired)"

@@ -42,23 +42,19 @@ def is_missing(status, body):
     return status == 405 or NO_ROUTE in body
 
 
-def call(world, node, route, token):
+def call(world, node, route, token, passing=(429,)):
     """Several thefts in a row reach a rate limit, whose answer says nothing about the token."""
     def attempt():
         found = answer_to(begin(node, *route, token), errors=(500,))
-        return found[0] != 429 and found
+        return found[0] not in passing and found
 
-    return world.wait_for(f"another answer than 429 to {route}", attempt, 0.5)
+    return world.wait_for(f"another answer than {passing} to {route}", attempt, 0.3)
 
 
 def expect_ended(world, name, tokens):
     """No route of any region takes one of the tokens. One that is for anybody answers as it does to anybody."""
     def answer(site, route, token):
-        def attempt():
-            found = call(world, site.node, route, token)
-            return (found[0] != 503 or ROWS[route] == "anybody") and found
-
-        return world.wait_for(f"another answer than 503 to {route}", attempt, 0.2)
+        return call(world, site.node, route, token, (429,) if ROWS[route] == "anybody" else (429, 503))
 
     def opens(site, route, token):
         found = answer(site, route, token)

@@ -221,6 +221,7 @@ test("identities: an own message from before a lost time raises a doubt about it
     for (const [to, atMs] of [["erin", restores[0].notedAtMs], ["finn", restores[0].notedAtMs + 120_000]]) {
         const incoming = { place: { chat: to, author: "alice", atMs }, device: 2n, to };
         await apply(state, /** @type {any} */ (incoming), { type: "text", text: "waited" }, to);
+        await apply(state, /** @type {any} */ (incoming), { type: "deletion", about: new Uint8Array(16) }, to);
     }
     same(state.updates.flatMap((update) => (update.type === "doubt" ? update.chat : [])), ["erin"]);
 });

@@ -114,6 +114,7 @@ class ScenarioDevice {
                 const expired = [{ from: b, upTo: Number(c) }];
                 return receipt({ reader: a, device: `${0x5f0c2a91d3e4b687n}`, stream: "77", expired });
             }
+            case "doubt": return [{ type: "doubt", chat, atMs: this.nowMs }];
             case "ask":
                 this.asked = (await this.chat(chat))?.doubt;
                 return [];
@@ -122,7 +123,7 @@ class ScenarioDevice {
                     if (a === "unknown") throw new Refusal("UNKNOWN_USER", "");
                     return b ? { releasedAtMs: timeOf(b) } : {};
                 };
-                return [await askAboutReader({ get }, chat, this.asked)];
+                return [{ ...await askAboutReader({ get }, chat, this.asked), atMs: this.nowMs }];
             }
             case "report":
                 return [{ type: "report", chat, reader: a, state: /** @type {any} */ (states)[b], ids: [idOf(c)] }];
@@ -371,7 +372,7 @@ if (typeof document !== "undefined") {
         const { database } = device;
         const play = async (/** @type {string[]} */ ...lines) => {
             for (const line of lines) await device.play(line.split(" "));
-            await database.save(new Map(), [{ type: "started" }]);
+            await database.change(({ marks }) => marks.doubtUnchecked());
             return [(await device.lookUp(["lines", "bob"]))?.[0], (await device.lookUp(["doubts"]))?.[0]];
         };
         try {

@@ -26,7 +26,8 @@ test("an account counts as deleted up to the release or return of its name, and 
 test("a doubt stays until the nodes answer, and does not hold up another", async () => {
     const codes = new Map([["users/bob", "OFFLINE"], ["users/carol", "UNKNOWN_USER"]]);
     const saved = /** @type {string[]} */ ([]);
-    const check = new ReaderCheck({ get: (path) => refuse(codes.get(path) ?? "") }, async ({ chat }) => {
+    const check = new ReaderCheck({ get: (path) => refuse(codes.get(path) ?? "") }, async (take) => {
+        const [{ chat }] = take();
         saved.push(chat);
         check.note([{ name: chat }]);
     }, () => false);
@@ -44,7 +45,8 @@ test("a doubt stays until the nodes answer, and does not hold up another", async
 test("no question is asked while receipts are held", async () => {
     const saved = /** @type {string[]} */ ([]);
     let isHeld = true;
-    const check = new ReaderCheck({ get: async () => ({}) }, async ({ chat }) => {
+    const check = new ReaderCheck({ get: async () => ({}) }, async (take) => {
+        const [{ chat }] = take();
         saved.push(chat);
         check.note([{ name: chat }]);
     }, () => isHeld);
@@ -56,10 +58,29 @@ test("no question is asked while receipts are held", async () => {
     same(saved, ["bob"]);
 });
 
+test("an answer is dropped if a new connection holds its receipts when its step comes", async () => {
+    const saved = /** @type {string[]} */ ([]);
+    let [isHeld, reconnects] = [false, true];
+    const check = new ReaderCheck({ get: () => refuse("UNKNOWN_USER") }, async (take) => {
+        isHeld = reconnects;
+        for (const { chat } of take()) {
+            saved.push(chat);
+            check.note([{ name: chat }]);
+        }
+    }, () => isHeld);
+    check.note([{ name: "bob", doubt }]);
+    await turn();
+    same(saved, []);
+    [isHeld, reconnects] = [false, false];
+    await check.ask();
+    same(saved, ["bob"]);
+});
+
 test("a message that is dropped during the question causes another", async () => {
     const counts = /** @type {number[]} */ ([]);
     const later = { upToMs: 600, count: 2 };
-    const check = new ReaderCheck({ get: async () => ({}) }, async ({ chat, asked }) => {
+    const check = new ReaderCheck({ get: async () => ({}) }, async (take) => {
+        const [{ chat, asked }] = take();
         counts.push(asked.count);
         check.note([{ name: chat, doubt: asked === later ? undefined : later }]);
     }, () => false);

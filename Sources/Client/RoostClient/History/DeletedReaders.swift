@@ -31,7 +31,7 @@ package struct DeletedReaders {
     package func doubts() throws -> [Doubt] { try history.settings("doubt").compactMap(doubt(about:)) }
 
     /// A message of this time was dropped.
-    func doubt(_ reader: String, at time: Int64) throws {
+    package func doubt(_ reader: String, at time: Int64) throws {
         let known = try doubt(about: reader)
         let doubt = Doubt(reader: reader, upToMs: max(time, known?.upToMs ?? 0), count: (known?.count ?? 0) + 1)
         try history.setValue(doubt, named: "doubt \(reader)")
@@ -63,7 +63,9 @@ package struct DeletedReaders {
         let open: Doubt? = try doubt(about: reader)
         if open == asked { try dropDoubt(about: reader) }
         guard !reader.hasPrefix("~") else {
-            if open != nil, case .noAccount = answer { try warn(in: reader) }
+            if open != nil, case .noAccount = answer {
+                try history.warn(.groupGone, ofOwn: Self.isAwaited, in: reader, by: reader)
+            }
             return
         }
         let upTo: Int64? =
@@ -86,17 +88,6 @@ package struct DeletedReaders {
         for row in claimed where try !isDeleted(row["conversation"], at: row["time"]) {
             try history.settle(row["id"], isNew: true)
         }
-    }
-
-    /// One line covers all messages above it.
-    private func warn(in group: String) throws {
-        let note: RoostClient.Message.Note = .groupGone
-        let sql: String = """
-            SELECT note IS ?2 FROM message WHERE conversation = ?1 AND (\(Self.isAwaited) OR note = ?2)
-            ORDER BY id DESC LIMIT 1
-            """
-        guard try history.numbers(sql, [group, note.rawValue]) == [0] else { return }
-        try history.addLine(.unknown, note: note, in: group, by: group)
     }
 
     private func doubt(about reader: String) throws -> Doubt? {

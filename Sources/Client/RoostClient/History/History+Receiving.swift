@@ -115,6 +115,17 @@ extension History {
         try addLine(.unknown, note: note, in: conversation, by: conversation)
     }
 
+    /// Adds a line if an own message meets the condition. One line covers all messages above it.
+    func warn(_ note: Message.Note, ofOwn condition: String, in group: String, by author: String) throws {
+        let meant: String = """
+            SELECT max(id) FROM message WHERE conversation = ? AND status IS NOT NULL AND (\(condition))
+            """
+        guard let latest = try numbers(meant, [group]).first else { return }
+        let lines: String = "SELECT id FROM message WHERE conversation = ? AND id > ? AND note = ? LIMIT 1"
+        guard try numbers(lines, [group, latest, note.rawValue]).isEmpty else { return }
+        try addLine(.unknown, note: note, in: group, by: author)
+    }
+
     func hasRead(_ hash: MessageID) throws -> Bool {
         try !rows("SELECT 1 FROM payload WHERE hash = ?", [hash.data]).isEmpty
     }
