@@ -162,27 +162,41 @@ def test_a_deleted_account_is_named_once_the_nodes_have_said_so(acquainted, pers
     chat.prints("the account of bob was deleted")
 
 
+def welcome_only(sent, got):
+    """Where the first frame of a WebSocket ends."""
+    start = got.find(b"\r\n\r\n") + 4
+    if b"GET /v1/connect" not in sent or len(got) < start + 4:
+        return len(got)
+    size = got[start + 1]
+    return start + (2 + size if size < 126 else 4 + int.from_bytes(got[start + 2:start + 4]))
+
+
 def test_an_answer_about_an_account_waits_for_the_receipts_of_a_new_connection(acquainted, tmp_path):
-    node, _, bob = acquainted()
     question = b"GET /v1/users/bob "
-    with contextlib.closing(Tap(node)) as tap, contextlib.ExitStack() as stack:
+    with contextlib.closing(Tap()) as tap, contextlib.ExitStack() as stack:
+        node, _, bob = acquainted(["--client-advertise", tap.url])
+        tap.node = node
         carol = Device("carol", tap, tmp_path, stack)
         bob.roost("send", "carol", "hello")
         assert carol.texts(1) == ["hello"]
         carol.roost("send", "bob", "too late")
         operate(node, "delete", "bob", "--yes")
         tap.connections.clear()
-        tap.holds = lambda sent: question in sent
+        tap.passes = lambda sent, got: 0 if question in sent else len(got)
         _, output = carol.start("listen")
         wait_for("the answer", lambda: any(question in sent and got for sent, got in tap.connections))
-        before = output()
         node.kill()
-        wait_for("a lost connection", lambda: output() != before)
-        tap.holds = lambda _: False
-        # Nothing shows that a client has dropped an answer.
+        wait_for("its end", lambda: "not connected" in output())
+        tap.passes = lambda sent, got: 0 if question in sent else welcome_only(sent, got)
+        tap.connections.clear()
+        restart(node)
+        wait_for("a new connection", lambda: any(welcome_only(sent, got) < len(got) for sent, got in tap.connections))
+        # Nothing shows that the client has taken the welcome, or dropped the answer.
+        time.sleep(1)
+        tap.passes = welcome_only
         time.sleep(1)
         assert carol.reasons() == ["dropped"]
-        restart(node)
+        tap.passes = lambda _, got: len(got)
         wait_for("the reason", lambda: carol.reasons() == ["accountDeleted"] and not carol.doubts())
 
 

@@ -53,10 +53,11 @@ test("the search for import cycles follows every form of import, but no type", (
         "/a.js": '/** @type {import("./a.js").A} */\nimport {\n    b,\n} from "./in/b.js";',
         "/in/b.js": 'export * from "../c.js";',
         "/c.js": 'import "/d.js";',
-        "/d.js": 'await import("./in/b.js");',
+        "/d.js": 'await import("./e.js");',
+        "/e.js": 'await load("./in/b.js");',
     });
     const imports = new Map(texts.map(([path, text]) => [path, importsOf(path, text)]));
-    same(findCycle(imports), ["/in/b.js", "/c.js", "/d.js", "/in/b.js"]);
+    same(findCycle(imports), ["/in/b.js", "/c.js", "/d.js", "/e.js", "/in/b.js"]);
 });
 
 test("no modules import each other in a circle", () => {

@@ -117,14 +117,14 @@ export class Marks {
      * @param {string} event
      * @param {{ chat: string, author: string, atMs: number }} line
      * @param {(entry: Entry) => boolean} isMeant
+     * @param {number} [readMax] Further up, any own message that not all have read counts.
      */
-    async warn(event, { chat, author, atMs }, isMeant) {
+    async warn(event, { chat, author, atMs }, isMeant, readMax = Infinity) {
         const { ticking } = await this.#store.chat(chat);
         const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([chat, 0], [chat, Infinity]), "prev");
-        let unseen = ticking ? 1000 : Infinity;
+        let unseen = ticking ? readMax : Infinity;
         const [last] = await collect(cursor, 1, (one) => one.event?.event === event || isMeant(one) || !--unseen);
         if (!last || last.event?.event === event) return;
-        // Further up, any own message that not all have read counts.
         if (unseen === 0 && !ticking?.length) return;
         await this.#store.append({ chat, author, atMs, type: "event", text: "", event: { event } });
     }

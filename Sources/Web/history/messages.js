@@ -185,7 +185,7 @@ export class Messages {
         if (isOut || gone.length === 0) return;
         // The echo of a message can come before its `sent`.
         await this.#marks.warn("readerLeft", { chat, author: gone[0], atMs }, ({ tick = Infinity, received }) =>
-            tick === ticks.sent || (tick < ticks.sent && !!received));
+            tick === ticks.sent || (tick < ticks.sent && !!received), 1000);
     }
 
     /**

@@ -134,6 +134,8 @@ export async function addHistory({ store, marks }, table, { entries, lifetimes }
         table.add(placed);
         const chat = await store.chat(entry.chat);
         if (!chat.last || chat.last.key < placed.key) chat.last = placed;
+        // The next receipt looks for the own messages again.
+        if (entry.tick) chat.ticking = undefined;
     }
     for (const { chat, lifetimeS } of lifetimes) (await store.chat(chat)).lifetimeS ||= lifetimeS;
 }

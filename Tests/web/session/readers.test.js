@@ -44,15 +44,15 @@ test("a doubt stays until the nodes answer, and does not hold up another", async
 
 test("no question is asked while receipts are held", async () => {
     const saved = /** @type {string[]} */ ([]);
-    let isHeld = true;
-    const check = new ReaderCheck({ get: async () => ({}) }, async (take) => {
+    let [isHeld, questions] = [true, 0];
+    const check = new ReaderCheck({ get: async () => ({ releasedAtMs: ++questions }) }, async (take) => {
         const [{ chat }] = take();
         saved.push(chat);
         check.note([{ name: chat }]);
     }, () => isHeld);
     check.note([{ name: "bob", doubt }]);
     await check.ask();
-    same(saved, []);
+    same(questions, 0);
     isHeld = false;
     await check.ask();
     same(saved, ["bob"]);
