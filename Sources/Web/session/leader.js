@@ -49,10 +49,13 @@ export async function lead({ account, database, api, node, share, term, socket }
     const device = await Device.open(account, records, systemRandomness);
     /** @type {typeof import("./restores.js") | void} */
     let restores;
+    /** @type {Promise<any> | undefined} */
+    let logins;
     const loadRestores = async () => (restores ??= await load("./restores.js").catch(fail));
     const connection = new Connection({
         device, api, node, socket,
         async prepare(welcome) {
+            logins = undefined;
             if (!device.state.isListed) device.state.changeSelf({ unlistedAtMs: device.state.nowMs });
             const { lostMs = [], restores: known = [] } = device.state.self;
             const ends = [0, lostMs[1], ...known.map(({ restoredAtMs }) => restoredAtMs)];
@@ -78,7 +81,9 @@ export async function lead({ account, database, api, node, share, term, socket }
                 repairs = repairs.then(() => commands.repairGroups()).catch(fail);
             }
             if (device.state.self.doubtedMs && (action.type === "drained" || action.type === "trust")) {
-                void loadRestores().then(() => connection.do(({ state }) => restores?.markOrphans(state, database)));
+                if (action.type === "drained") logins = api.get("devices").catch(() => {});
+                void Promise.all([logins, loadRestores()]).then(([answer]) =>
+                    answer && connection.do(({ state }) => restores?.markOrphans(state, database, answer.devices)));
             }
             if (action.type === "reconnect") database.isReplaced().then((is) => is && term.end(), () => {});
             if (action.type !== "stop") return share(action);

@@ -110,6 +110,27 @@ def test_the_message_of_a_removed_device_is_marked(service, is_removed_first):
     bob.has("ada", "Orphan", "may have lost it")
 
 
+def test_the_message_of_a_device_from_the_lost_time_is_marked(service):
+    ada, bob, _ = meet(service)
+    save(service)
+    tablet = Terminal(service, "bob-tablet", "--password", PASSWORD, "--node", service.nodes[0].url)
+    bob.enter(tablet.see("/add-device .*")[0])
+    tablet.see("this device is linked")
+    write(tablet, "ada", "Delivered", bob, ada)
+    bob.has("ada", "Delivered", "✓✓")
+    ada.leave()
+    write(tablet, "ada", "Orphan", bob)
+    tablet.leave()
+    restore(service)
+    bob.has("ada", "Orphan", "may have lost it")
+    for text in "First", "Second":
+        write(bob, "ada", text)
+        bob.leave()
+        bob = Terminal(service, "bob")
+        bob.see("connected to")
+    assert "".join(bob.history("ada")).count("could not be sent again") == 1
+
+
 @pytest.mark.parametrize("is_away", [False, True])
 def test_both_refuse_what_a_block_has_dropped(service, is_away):
     ada, bob, laptop = meet(service)

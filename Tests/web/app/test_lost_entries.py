@@ -1,4 +1,4 @@
-"""A browser brings back the removal of a device that a restore has lost."""
+"""A restore loses the removal or the addition of a device."""
 
 from operators.test_identities import OlderBackup
 
@@ -16,3 +16,18 @@ def test_a_lost_removal_returns_with_its_proof(start_cluster, world_of):
     act(second, "await home.client.ownChain()")
     point.strike()
     until("the removal", lambda: len(second.api("GET", "devices")["devices"]) == 1)
+
+
+def test_the_message_of_a_device_from_the_lost_time_is_marked(start_cluster, world_of):
+    world = world_of(start_cluster(1, slots=8))
+    first, reader = world.pair()
+    reader.page.close()
+    point = OlderBackup(world.nodes)
+    second = link(world, first)
+    second.open_chat(reader.name)
+    second.say("Orphan")
+    first.open_chat(reader.name)
+    first.tick("Orphan", "Sent")
+    second.page.close()
+    point.strike()
+    first.tick("Orphan", "Not delivered")

@@ -15,6 +15,8 @@ struct AccountWatch {
     /// Each owner of the account sends a hint, the first one before the change is decided.
     private static let pause: TimeSpan = .milliseconds(500)
 
+    /// The account's devices that are logged in, by the latest answer on this connection.
+    private(set) var logins: [String]?
     private var task: Task<Void, Never>?
     private var isDue: Bool = false
     private var hasAsked: Bool = false
@@ -29,7 +31,7 @@ struct AccountWatch {
 
     mutating func disconnected() {
         task?.cancel()
-        (task, hasAsked) = (nil, false)
+        (task, hasAsked, logins) = (nil, false, nil)
     }
 
     static func receive(_ frames: [ServerFrame], by client: isolated RoostClient) {
@@ -70,6 +72,11 @@ struct AccountWatch {
         try await client.wait(to: "set the password") { client.network.watch.ownChanges == 0 }
         guard !Task.isCancelled else { throw .cancelled }
         try change(of: client) { $0.take(answer) }
+        let logins: [String] = answer.devices.map(\.device)
+        client.network.watch.logins = logins
+        if try client.read({ try !Restores($0).doubted.isEmpty }) {
+            try client.step { try Restores($0.history).markOrphans(client.machine, logins: logins) }
+        }
         guard client.state == .ready, let device = client.login.device else { return }
         let chain: DeviceChain = try client.ownChain()
         // A thief's device would not announce what it has added to the chain.

@@ -91,10 +91,11 @@ package struct Restores {
     }
 
     /// Call it when the account's devices have changed, and when their messages have come.
-    func markOrphans(_ machine: DeviceMachine?) throws {
-        guard let session = machine?.encryption, session.isListed else { return }
+    /// A device without a login sends nothing either. `logins` are `nil` until this connection has asked for them.
+    func markOrphans(_ machine: DeviceMachine?, logins: [String]?) throws {
+        guard let logins, let session = machine?.encryption, session.isListed else { return }
         let times: [ClosedRange<Int64>] = try doubted
-        let listed: [DeviceID] = session.keys.ownChain.devices.map(\.id)
+        let listed: [DeviceID] = session.keys.ownChain.devices.map(\.id).filter { logins.contains("\($0)") }
         for time in times { try Resends(history).markOrphans(within: time, listed: listed) }
         // This device may never have fetched the reader's chain.
         try Resends(history).warnOfOrphans(

@@ -22,8 +22,8 @@ extension RoostClient {
                 let value = try body(step)
                 isMachineAhead = true
                 try exchangeWithMachine(in: step)
-                if case .online = connection, head != machine?.encryption.keys.ownChain.head {
-                    try Restores(history).markOrphans(machine)
+                if head != machine?.encryption.keys.ownChain.head {
+                    try Restores(history).markOrphans(machine, logins: network.watch.logins)
                 }
                 return (value, step)
             }
