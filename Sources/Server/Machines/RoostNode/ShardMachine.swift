@@ -29,6 +29,7 @@ public struct ShardMachine: Sendable {
     var regions: Regions
     var sequencer: GroupSequencer
     private var deletionCheck: DeletionCheck
+    private var packer = ListPacker()
     /// Whether the node can serve its clients.
     private var reach = ClusterReachability()
     /// `nil` unless the shell waits until the shard has caught up.
@@ -119,7 +120,7 @@ public struct ShardMachine: Sendable {
         let wallTime = wallClocks.time(wallTime, now: now)
         let expiryTime: WallTime = expiryTimes?.follow(wallTime, now: now).messages ?? wallTime
         if let expiryTimes { gateway.adopt(expiryTimes, clock: wallTime) }
-        let appends = replica.pendingAppends
+        let (appends, start) = (replica.pendingAppends, actions.count)
         for peer in wallClocks.tick(now: now) {
             actions.append(.send(peer, .presence(.clockRequest(.shard(shard), asked: now))))
         }
@@ -137,6 +138,7 @@ public struct ShardMachine: Sendable {
         if reach.tick(now: now) { gateway.expelAll(now: now, into: &actions) }
         sequenceGroups(now: now, into: &actions)
         resumeHeld(whileAppendsAre: appends, now: now, into: &actions)
+        gateway.lend { packer.pack(&actions, from: start, &$1) }
         schedule(now: now)
     }
 
@@ -317,7 +319,21 @@ public struct ShardMachine: Sendable {
     public mutating func peerSent(
         _ message: PeerMessage, from peer: NodeID, now: Instant, into actions: inout [ShardAction]
     ) {
+        handle(message, from: peer, now: now, into: &actions)
+        sequenceGroups(now: now, into: &actions)
+        schedule(now: now)
+    }
+
+    private mutating func handle(
+        _ message: PeerMessage, from peer: NodeID, now: Instant, into actions: inout [ShardAction]
+    ) {
         switch message {
+        case .list(let list):
+            let start: Int = actions.count
+            replica.log.gatherMarks()
+            for message in list.messages { handle(message, from: peer, now: now, into: &actions) }
+            replica.logGathered(into: &actions)
+            gateway.lend { packer.pack(&actions, from: start, &$1) }
         case .subscribeAgain:
             // An `elsewhere` for a receipt may be lost, and nothing else would lead that receipt to the new home.
             gateway.resubscribe(at: peer, withReceipts: regions.areLinked, now: now, into: &actions)
@@ -358,8 +374,6 @@ public struct ShardMachine: Sendable {
         }
         // Tell senders now: once a device acks the expiry notice of a message request, it counts as delivered.
         reportLosses(into: &actions)
-        sequenceGroups(now: now, into: &actions)
-        schedule(now: now)
     }
 
     mutating func reportLosses(into actions: inout [ShardAction]) {

@@ -279,7 +279,7 @@ extension PeerMessageCodec {
             .readRegister, .prepareRegister, .acceptRegister, .pull, .pullChanges, .compare, .confirm, .collect,
             .finish, .fanOut,
             .replicateToGroup, .receiptsKnown, .askUnread, .askRequests, .askReaders, .accountCheck, .erase,
-            .listAccounts, .restore, .closeGap, .exportAccount, .pinned, .identityBegun, .identityHeard:
+            .listAccounts, .restore, .closeGap, .exportAccount, .pinned, .list, .identityBegun, .identityHeard:
             throw .invalidValue(field: "reply kind")
         }
     }

@@ -14,6 +14,7 @@ public enum PeerMessageCodec {
         case identityHeard = 3
         /// Stands before a request.
         case pinned = 4
+        case list = 5
         case replicate = 16
         case ask = 17
         case subscribe = 18
@@ -106,12 +107,21 @@ public enum PeerMessageCodec {
         case .fanOut(let fanOut):
             writer.write(Kind.fanOut)
             write(fanOut, to: &writer)
+        case .list(let list):
+            writer.write(Kind.list)
+            writer.writeList(list.messages) { write($1, to: &$0) }
         }
     }
 
     /// Decodes one message. Anything but exactly one message is refused.
     public static func read(_ bytes: [UInt8], in range: Range<Int>) throws(ByteReaderError) -> PeerMessage {
         var reader = ByteReader(bytes, in: range)
+        let message: PeerMessage = try read(from: &reader, isInList: false)
+        try reader.finish()
+        return message
+    }
+
+    private static func read(from reader: inout ByteReader, isInList: Bool) throws(ByteReaderError) -> PeerMessage {
         guard let kind = Kind(rawValue: try reader.readByte()) else { throw .invalidValue(field: "peer message kind") }
         let message: PeerMessage
         if kind == .subscribeAgain {
@@ -123,6 +133,11 @@ public enum PeerMessageCodec {
         } else if kind == .pinned {
             guard let kind = Kind(rawValue: try reader.readByte()) else { throw .invalidValue(field: "request kind") }
             message = .request(try readRequest(kind, from: &reader).pinned())
+        } else if kind == .list, !isInList {
+            let messages = try reader.readList(limit: PeerList.countMax) { reader throws(ByteReaderError) in
+                try read(from: &reader, isInList: true)
+            }
+            message = .list(PeerList(messages))
         } else if kind == .fanOut {
             message = .fanOut(try readFanOut(from: &reader))
         } else if kind.rawValue < Kind.replicated.rawValue {
@@ -130,7 +145,7 @@ public enum PeerMessageCodec {
         } else {
             message = .reply(try readReply(kind, from: &reader))
         }
-        try reader.finish()
+        guard !isInList || message.fitsList else { throw .invalidValue(field: "message in a list") }
         return message
     }
 }

@@ -163,12 +163,22 @@ extension Simulation {
 
     /// A node's shard gets a message, or what a mutant makes of it.
     mutating func hear(_ message: PeerMessage, from: Int, on index: Int, into actions: inout [ShardAction]) {
+        // The check of the fence needs the actions of each stale request alone.
+        if case .list(let list) = message, list.messages.contains(where: { isStale($0, on: index) }) {
+            for message in list.messages { hear(message, from: from, on: index, into: &actions) }
+            return
+        }
         for (sender, altered) in liar.tampered(message, from: from, to: index) {
             let before = actions.count
             nodes[index].shard.peerSent(altered, from: nodes[sender].id, now: clock(index), into: &actions)
             guard case .request(let request) = message else { continue }
             violate(.fence, ifAny: FenceCheck.served(request, by: index, ring: nodes[index].table, actions[before...]))
         }
+    }
+
+    private func isStale(_ message: PeerMessage, on index: Int) -> Bool {
+        guard case .request(let request) = message, case .accountCheck = request.kind else { return false }
+        return nodes[index].table?.version(of: request.slot) != request.version
     }
 
     /// A node sends a message: requests are remembered and answers are checked.
@@ -185,6 +195,8 @@ extension Simulation {
             if peer != nodes[index].id { record.presenceMessages += 1 }
         case .fanOut(let fanOut):
             if let to = nodes.places[peer] { syncCheck.noteFanOut(fanOut, in: nodes.region(of: to)) }
+        case .list(let list):
+            for message in list.messages { noteSent(message, from: index, to: peer) }
         case .subscribeAgain, .identity:
             break
         }

@@ -40,6 +40,8 @@ final class MessageSaboteur {
                 for place in fanOut.recipients.indices { fanOut.recipients[place].floor = 0 }
             }
             return [(from, .fanOut(fanOut))]
+        case .list(let list):
+            return list.messages.flatMap { tampered($0, from: from, to: index) }
         case .subscribeAgain:
             mutantMemory.forgetSubscriptions(of: index, at: from)
             return mutant == .subscriptionLost ? [] : [(from, message)]
@@ -247,11 +249,13 @@ final class MessageSaboteur {
             for case .register(let key, let state)? in records.map(\.contents?.record) {
                 earlyVotes[index, default: [:]][key] = state
             }
-        case (.dropUnconfirmed, .send(let peer, .request(let request))):
+        case (.dropUnconfirmed, .send(let peer, let message)):
             // The owner hears that the other has the same accounts before the other was asked.
-            guard case .accountCheck(let accountCheck) = request.kind else { break }
-            let reply = GatewayReply(token: accountCheck.token, kind: .accountsChecked([]))
-            nodes[index].shard.peerSent(.reply(reply), from: peer, now: now, into: &actions)
+            for case .request(let request) in message.unpacked {
+                guard case .accountCheck(let accountCheck) = request.kind else { continue }
+                let reply = GatewayReply(token: accountCheck.token, kind: .accountsChecked([]))
+                nodes[index].shard.peerSent(.reply(reply), from: peer, now: now, into: &actions)
+            }
         default:
             break
         }

@@ -1,4 +1,5 @@
 import RoostCore
+import RoostMessages
 import RoostNode
 import RoostPeerCodec
 import RoostServerCore
@@ -17,7 +18,9 @@ public struct StepCost: Equatable, Sendable {
         var (count, logged): (Int, Int) = (step.count, 0)
         for action in step {
             switch action {
-            case .send(_, let message): PeerMessageCodec.write(message, to: &sent)
+            case .send(_, let message):
+                count += message.unpacked.count - 1
+                PeerMessageCodec.write(message, to: &sent)
             case .read(let locations, _): count += locations.count
             case .append(let records, _, _):
                 count += records.count

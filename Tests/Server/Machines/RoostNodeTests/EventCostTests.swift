@@ -30,7 +30,7 @@ struct EventCostTests {
             case .request(let request): request.kind
             case .reply(let reply): reply.kind
             case .presence(let presence): presence
-            case .fanOut, .subscribeAgain, .identity: message
+            case .fanOut, .list, .subscribeAgain, .identity: message
             }
         return Mirror(reflecting: value).children.first?.label ?? "\(value)"
     }

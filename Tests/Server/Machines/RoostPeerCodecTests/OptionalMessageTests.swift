@@ -5,6 +5,18 @@ import Testing
 
 /// The messages that only nodes with a capability get.
 @Suite struct OptionalMessageTests {
+    private let confirmed = PeerMessage.reply(GatewayReply(token: 1, kind: .accountsChecked([])))
+
+    @Test func `a list is refused if it is too long, or holds a list or another kind`() {
+        let long = Array(repeating: confirmed, count: PeerList.countMax + 1)
+        for messages in [long, [.list(PeerList([confirmed]))], [.subscribeAgain]] {
+            var writer = ByteWriter()
+            PeerMessageCodec.write(.list(PeerList(messages)), to: &writer)
+            let bytes = writer.bytes
+            #expect(throws: ByteReaderError.self) { try PeerMessageCodec.read(bytes, in: 0..<bytes.count) }
+        }
+    }
+
     @Test func `each one survives the wire, and is refused when it is cut off`() throws {
         let bob = try #require(Address("bob"))
         let gap = try #require(Gap(user: bob, key: StreamKey(device: 1, stream: 2), from: 3, upTo: 4))
@@ -20,6 +32,7 @@ import Testing
             .reply(GatewayReply(token: 1, kind: .accounts(listing))),
             .identity(.begun(bob, 6)), .identity(.heard(7, shard: 255, of: 256)),
             .request(ReplicaRequest(slot: Slot(8), version: 9, kind: .closeGap(close))),
+            .list(PeerList([confirmed, confirmed])),
         ]
         for message in messages {
             var writer = ByteWriter()

@@ -10,4 +10,6 @@ public enum PeerCapability: String, CaseIterable, Sendable {
     case backup
     /// The node answers operators' questions that another node passes on.
     case questions
+    /// The node takes a ``PeerList``.
+    case lists
 }

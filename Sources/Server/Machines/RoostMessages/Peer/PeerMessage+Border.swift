@@ -24,7 +24,7 @@ extension PeerMessage {
             return .presence(.seen(slot: own(slot), version: version, seen))
         case .presence(.typing(let slot, let version, let notice)):
             return .presence(.typing(slot: own(slot), version: version, notice))
-        case .presence, .reply, .subscribeAgain, .identity:
+        case .presence, .reply, .subscribeAgain, .identity, .list:
             return self
         }
     }

@@ -15,6 +15,8 @@ public enum PeerMessage: Equatable, Sendable {
     case presence(PresenceMessage)
     /// A message about a new identity.
     case identity(IdentityMessage)
+    /// Several small messages. Every shard with one of them gets its part.
+    case list(PeerList)
 
     /// Whether the message needs no packet of its own. It leaves with the next one on its link, at the latest with the
     /// heartbeat. The order on the link stays the same.

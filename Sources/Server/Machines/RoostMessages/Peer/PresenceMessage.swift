@@ -141,17 +141,3 @@ public struct TypingNotice: Equatable, Sendable {
         self.stamp = stamp
     }
 }
-
-extension PeerMessage {
-    /// The shard that handles the message, on a node with `count` shards; `nil` for all shards.
-    public func shard(of count: Int) -> Int? {
-        switch self {
-        case .request(let request): request.slot.shard(of: max(count, 1))
-        case .reply(let reply): reply.token.shard
-        case .presence(let message): message.shard(of: max(count, 1))
-        case .identity(.heard(let token, _, _)): token.shard
-        // Split by shard before it is dispatched.
-        case .fanOut, .subscribeAgain, .identity(.begun): nil
-        }
-    }
-}

@@ -20,6 +20,8 @@ package struct GatewayView: Sendable {
     private(set) var unreachable: Set<NodeID> = []
     /// The optional features of the nodes that have said which they have.
     private var capabilities: [NodeID: Set<PeerCapability>] = [:]
+    /// The nodes of this region.
+    private var members: Set<NodeID> = []
     /// The client addresses of the ring members that are not leaving.
     private var clientAddresses: [String] = []
     /// About 10 MB when it is full.
@@ -39,6 +41,7 @@ package struct GatewayView: Sendable {
         let before: Set<NodeID> = Set(self.ring?.foreignNodes ?? [])
         if ring.hasRegions { unreachable.formUnion(before.symmetricDifference(ring.foreignNodes) + [RingTable.nobody]) }
         (self.ring, isAlone) = (ring, ring.members.count == 1)
+        members = Set(ring.members.map(\.id))
         // Behind a load balancer, all nodes share one address.
         clientAddresses = Array(OrderedSet(ring.members.filter { $0.standing != .leaving }.map(\.clientAddress)))
     }
@@ -56,6 +59,8 @@ package struct GatewayView: Sendable {
     func offers(_ capability: PeerCapability, _ peer: NodeID) -> Bool {
         capabilities[peer]?.contains(capability) ?? true
     }
+
+    func takesLists(_ peer: NodeID) -> Bool { members.contains(peer) && offers(.lists, peer) }
 
     /// Whether the link to a node is up, or is still being dialled.
     func mayReach(_ peer: NodeID) -> Bool { !unreachable.contains(peer) }

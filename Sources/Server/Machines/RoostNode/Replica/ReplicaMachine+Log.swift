@@ -71,6 +71,8 @@ extension ReplicaMachine {
     /// Retries some of the records that had to wait.
     mutating func logStalled(into actions: inout [ShardAction]) { log.logStalled(&accounts, into: &actions) }
 
+    mutating func logGathered(into actions: inout [ShardAction]) { log.logGathered(&accounts, into: &actions) }
+
     /// Handles an append that the log refused because its queue is full.
     mutating func appendRefused(_ token: UInt64, into actions: inout [ShardAction]) {
         guard let purpose = log.endAppend(token) else { return }

@@ -67,7 +67,7 @@ enum MetricHelp {
         "roost_node_info": "Always 1. The labels give this node's name, release and zone.",
         "roost_nodes_away": "Members that this node cannot reach.",
         "roost_peer_away": "1 for each member that this node cannot reach, with the reason.",
-        "roost_peer_messages_sent_total": "Messages about users' data that were sent to other nodes.",
+        "roost_peer_messages_sent_total": "Messages about users' data that were sent to other nodes. A list is one.",
         "roost_peer_refusals_total": "Connections on the peer port with a wrong certificate or protocol.",
         "roost_peer_up": "1 while this node reaches another member, else 0.",
         "roost_peer_version_refusals_total": "Nodes that were refused because they share no version with this one.",

@@ -3,6 +3,7 @@ import NIOCore
 import NIOPosix
 import RoostControl
 import RoostCore
+import RoostMessages
 import RoostPeerCodec
 import RoostRegionLinks
 import RoostRing

@@ -378,9 +378,11 @@ final class ControlShell: @unchecked Sendable {
         let known = machine.members.map(\.description.id)
         identityGuard.with { $0.keep(only: known) }
         for (shard, peers) in zip(shards, peers) {
+            // Loops that share arrays would contend for their reference counts.
+            let own: RingTable = RingTable(record)
             shard.loop.execute {
                 peers.adopt(record.clusterID)
-                shard.adopt(table)
+                shard.adopt(own)
             }
         }
         media.adopt(table, of: record.clusterID)

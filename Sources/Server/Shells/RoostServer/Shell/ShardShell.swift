@@ -280,12 +280,9 @@ final class ShardShell: @unchecked Sendable {
             }
             return
         }
-        if case .fanOut(let fanOut) = message {
-            for (target, part) in fanOut.parts(of: siblings.count) { hand(.fanOut(part), to: target) }
-        } else if case .identity(.begun) = message {
-            for target in siblings.indices { hand(message, to: target) }
-        } else {
-            hand(message, to: message.shard(of: siblings.count))
+        switch message {
+        case .fanOut, .list, .identity(.begun): message.route(among: siblings.count) { hand($1, to: $0) }
+        default: hand(message, to: message.shard(of: siblings.count))
         }
     }
 

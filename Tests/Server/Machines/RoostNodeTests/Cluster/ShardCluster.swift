@@ -32,8 +32,11 @@ struct ShardCluster {
     var now = Instant(nanoseconds: 1_000_000_000_000)
     /// The frames sent to each session.
     var frames: [GatewayToken: [ServerFrame]] = [:]
-    /// Messages between different nodes.
+    /// Messages between different nodes, also those in lists.
     var messages: [PeerMessage] = []
+    /// How many of them have travelled together.
+    var sizesOfParcels: [Int] = []
+    var lazyAppends = 0
     /// The log records of each node.
     var logged: [Int: [ReplicaRecord]] = [:]
     /// The appends that wait for a sync, on all nodes.
@@ -387,17 +390,17 @@ struct ShardCluster {
                 if peer == farRing?.members[0].id { messages.append(message) }
                 guard let to = ids.firstIndex(of: peer) else { continue }
                 if to != place.node {
-                    messages.append(message)
+                    messages += message.unpacked
+                    sizesOfParcels.append(message.unpacked.count)
                     if cut.contains(to) || cut.contains(place.node) { continue }
                 }
-                var shards = [message.shard(of: shardCount) ?? place.shard]
-                if case .identity(.begun) = message { shards = Array(0..<shardCount) }
-                let parcels = shards.map { (from: place.node, to: Place(node: to, shard: $0), message) }
+                var parcels: [(from: Int, to: Place, PeerMessage)] = []
+                message.route(among: shardCount) { parcels.append((place.node, Place(node: to, shard: $0), $1)) }
                 if to != place.node, slow.contains(to) { waiting += parcels } else { queue += parcels }
             case .frame(let token, let frame):
                 frames[token, default: []].append(frame)
             case .append(let records, let isDurable, let token):
-                if isDurable { syncs += 1 }
+                if isDurable { syncs += 1 } else { lazyAppends += 1 }
                 switch logState {
                 case .working, .late: log(records, token: token, at: place, into: &actions)
                 case .hanging: hangingAppends.append((records, token, place))
