@@ -3,20 +3,17 @@ import RoostMessages
 import RoostServerCore
 
 /// Puts the bookkeeping that one step sends to a node into lists. The order of the messages to each node stays.
-package struct ListPacker: Sendable {
+package enum ListPacker {
     /// A list whose action is still its first message.
-    private struct Open: Sendable {
+    private struct Open {
         let place: Int
         var messages: [PeerMessage]
     }
 
-    private var open = DenseTable<NodeID, Open>()
-
-    package init() {}
-
     /// Packs the actions from `start` on. Other regions number their slots differently, and get no lists.
-    package mutating func pack(_ actions: inout [ShardAction], from start: Int, _ view: inout GatewayView) {
+    package static func pack(_ actions: inout [ShardAction], from start: Int, _ view: inout GatewayView) {
         guard actions.count - start > 1 else { return }
+        var open = DenseTable<NodeID, Open>()
         var end: Int = start
         for place in start..<actions.count {
             if case .send(let peer, let message) = actions[place] {
@@ -26,7 +23,8 @@ package struct ListPacker: Sendable {
                         open.values[index].messages.append(message)
                         continue
                     }
-                    close(peer, in: &actions)
+                    close(open.values[index], to: peer, in: &actions)
+                    open.removeValue(forKey: peer)
                 }
                 if fits, view.takesLists(peer) { open[peer] = Open(place: end, messages: [message]) }
             }
@@ -34,11 +32,10 @@ package struct ListPacker: Sendable {
             end += 1
         }
         actions.removeLast(actions.count - end)
-        while let peer = open.keys.last { close(peer, in: &actions) }
+        for (peer, list) in open.elements { close(list, to: peer, in: &actions) }
     }
 
-    private mutating func close(_ peer: NodeID, in actions: inout [ShardAction]) {
-        guard let list = open.removeValue(forKey: peer), list.messages.count > 1 else { return }
-        actions[list.place] = .send(peer, .list(PeerList(list.messages)))
+    private static func close(_ list: Open, to peer: NodeID, in actions: inout [ShardAction]) {
+        if list.messages.count > 1 { actions[list.place] = .send(peer, .list(PeerList(list.messages))) }
     }
 }

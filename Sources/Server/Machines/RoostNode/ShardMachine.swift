@@ -29,7 +29,6 @@ public struct ShardMachine: Sendable {
     var regions: Regions
     var sequencer: GroupSequencer
     private var deletionCheck: DeletionCheck
-    private var packer = ListPacker()
     /// Whether the node can serve its clients.
     private var reach = ClusterReachability()
     /// `nil` unless the shell waits until the shard has caught up.
@@ -120,7 +119,7 @@ public struct ShardMachine: Sendable {
         let wallTime = wallClocks.time(wallTime, now: now)
         let expiryTime: WallTime = expiryTimes?.follow(wallTime, now: now).messages ?? wallTime
         if let expiryTimes { gateway.adopt(expiryTimes, clock: wallTime) }
-        let (appends, start) = (replica.pendingAppends, actions.count)
+        let appends = replica.pendingAppends
         for peer in wallClocks.tick(now: now) {
             actions.append(.send(peer, .presence(.clockRequest(.shard(shard), asked: now))))
         }
@@ -138,7 +137,6 @@ public struct ShardMachine: Sendable {
         if reach.tick(now: now) { gateway.expelAll(now: now, into: &actions) }
         sequenceGroups(now: now, into: &actions)
         resumeHeld(whileAppendsAre: appends, now: now, into: &actions)
-        gateway.lend { packer.pack(&actions, from: start, &$1) }
         schedule(now: now)
     }
 
@@ -324,16 +322,22 @@ public struct ShardMachine: Sendable {
         schedule(now: now)
     }
 
+    @inline(never)
+    private mutating func handle(_ list: PeerList, from peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
+        let start: Int = actions.count
+        replica.log.gatherMarks()
+        for message in list.messages { handle(message, from: peer, now: now, into: &actions) }
+        replica.logGathered(into: &actions)
+        gateway.lend { ListPacker.pack(&actions, from: start, &$1) }
+    }
+
+    @inline(__always)
     private mutating func handle(
         _ message: PeerMessage, from peer: NodeID, now: Instant, into actions: inout [ShardAction]
     ) {
         switch message {
         case .list(let list):
-            let start: Int = actions.count
-            replica.log.gatherMarks()
-            for message in list.messages { handle(message, from: peer, now: now, into: &actions) }
-            replica.logGathered(into: &actions)
-            gateway.lend { packer.pack(&actions, from: start, &$1) }
+            handle(list, from: peer, now: now, into: &actions)
         case .subscribeAgain:
             // An `elsewhere` for a receipt may be lost, and nothing else would lead that receipt to the new home.
             gateway.resubscribe(at: peer, withReceipts: regions.areLinked, now: now, into: &actions)

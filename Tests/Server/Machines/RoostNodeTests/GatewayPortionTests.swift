@@ -29,17 +29,11 @@ import Testing
         var (shard, now) = (cluster.machines[0][0], cluster.now)
         var actions: [ShardAction] = []
         event(&shard, &now, &actions)
-        func count() -> Int {
-            actions.reduce(0) { sum, action in
-                guard case .send(let peer, let message) = action else { return sum + (matches(action) ? 1 : 0) }
-                return sum + message.unpacked.count { matches(.send(peer, $0)) }
-            }
-        }
-        var counts = [count()]
+        var counts = [actions.count(where: matches)]
         for _ in 0..<10 {
             (now, actions) = (now + .milliseconds(2), [])
             if shard.nextDeadline <= now { shard.timerFired(now: now, wallTime: cluster.wallTime, into: &actions) }
-            counts.append(count())
+            counts.append(actions.count(where: matches))
         }
         return counts.filter { $0 > 0 }
     }

@@ -87,11 +87,13 @@ struct DeletionCheck: Sendable {
         let asked = Set(questions.values.map(\.slot))
         if pass.isEmpty { pass = replica.slotsToCheck[...] }
         var (left, end): ((slots: Int, accounts: Int), Instant) = (DeletionCheck.portionMax, now)
+        let start: Int = actions.count
         while left.slots > 0, left.accounts > 0, let slot = pass.popFirst() {
             (left.slots, end) = (left.slots - 1, end + DeletionCheck.slotPause)
             guard !asked.contains(slot), ring.contains(slot) else { continue }
             left.accounts -= ask(about: slot, ring, &registers, &view, &replica, now: now, into: &actions)
         }
+        ListPacker.pack(&actions, from: start, &view)
         if !pass.isEmpty { nextDeadline = end }
         if !replica.hasUncheckedUsers, questions.isEmpty { mismatches = [:] }
     }

@@ -57,7 +57,10 @@ package struct ReceiptSender: Sendable {
     mutating func reportDue(
         _ sessions: inout Sessions, _ view: inout GatewayView, now: Instant, into actions: inout [ShardAction]
     ) {
-        for (session, report) in basket.takeDue(now: now) { send(report, of: session, &sessions, &view, &actions) }
+        let (due, start) = (basket.takeDue(now: now), actions.count)
+        for (session, report) in due { send(report, of: session, &sessions, &view, &actions) }
+        // A list of one report's messages saves less than it costs.
+        if due.count > 1 { ListPacker.pack(&actions, from: start, &view) }
     }
 
     /// Sends a session's reports without waiting any longer.

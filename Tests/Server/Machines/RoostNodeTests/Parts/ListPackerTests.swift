@@ -14,9 +14,9 @@ import Testing
 
     private func packed(_ actions: [ShardAction], from start: Int = 0) throws -> [ShardAction] {
         let member = Member(id: near, name: "near", zone: "z", address: "a:1", clientAddress: "a:2")
-        var (view, packer, actions) = (GatewayView(node: near, firstToken: 1), ListPacker(), actions)
+        var (view, actions) = (GatewayView(node: near, firstToken: 1), actions)
         view.adopt(RingTable(try EpochRecord.first(clusterID: UniqueID(high: 3, low: 3), members: [member])))
-        packer.pack(&actions, from: start, &view)
+        ListPacker.pack(&actions, from: start, &view)
         return actions
     }
 
