@@ -11,7 +11,7 @@ import Testing
         /// People who each write once a second.
         var people = 50
         /// The percentage of the time in which the loop works.
-        var load: UInt64 = 50
+        var load: UInt64 = 60
         var lateness = TimeSpan.milliseconds(0)
         /// The client of each connection, and the messages that it still wants to send.
         var connections: [(client: UInt64, left: Int)] = []
@@ -96,7 +96,7 @@ import Testing
     }
 
     @Test(arguments: [
-        (50, 10, 0, true), (50, 10, 2, false), (4, 95, 2, false), (3, 95, 2, true), (1, 10, 20, true),
+        (50, 10, 0, true), (50, 10, 5, false), (4, 95, 2, false), (3, 95, 2, true), (1, 10, 20, true),
         (1, 35, 20, true), (1, 95, 20, false), (0, 95, 20, false),
     ])
     func `the spare capacity grows while the loop has room`(people: Int, load: Int, lateness: Int, grows: Bool) {
@@ -104,6 +104,15 @@ import Testing
         (loop.people, loop.load, loop.lateness) = (people, UInt64(load), .milliseconds(UInt64(lateness)))
         loop.connect(1...2)
         let rate = loop.rate(afterSeconds: grows ? 3 : 20)
+        #expect(grows ? rate > 5000 : rate < 10)
+    }
+
+    @Test(arguments: [(8, true), (9, false)] as [(UInt64, Bool)])
+    func `beside people, a few bots may fill half of the loop, and a flood a quarter`(clients: UInt64, grows: Bool) {
+        var loop = Loop()
+        loop.load = 40
+        loop.connect(1...clients)
+        let rate = loop.rate(afterSeconds: grows ? 3 : 40)
         #expect(grows ? rate > 5000 : rate < 10)
     }
 

@@ -3,7 +3,7 @@ import RoostCore
 /// The work that an event loop does for all busy clients together, see ``WorkShares``.
 ///
 /// Nobody has to configure its size. It grows while clients wait and the loop has room, and it halves when the loop has
-/// none. Beside many people, the loop has room while it is mostly idle, because latency rises long before a loop is
+/// none. Beside many people, the loop has room while it is half idle, because latency rises long before a loop is
 /// full. Otherwise it also has room while its timers are on time: the work then comes in slices of a few milliseconds,
 /// which can fill the loop without keeping anybody waiting.
 struct SpareCapacity: Sendable {
@@ -38,8 +38,11 @@ struct SpareCapacity: Sendable {
     private static let perSecondAtFirst: UInt64 = 30_000
     /// From 8 to 200,000 messages a second.
     private static let perSecondBounds: ClosedRange<UInt64> = 250...6_000_000
-    /// A loop that works for at most this part of the time is mostly idle. Beside people, late timers count as work.
-    private static let loadPercentMax: UInt64 = 25
+    /// Beside people, a loop has room while it works for at most this part of the time. Late timers count as work.
+    /// A few bots stop short of the load at which `LoopLoad` starts pauses.
+    private static let loadPercentMax: (few: UInt64, flood: UInt64) = (50, 25)
+    /// More waiting clients are a flood.
+    private static let fewClients: UInt64 = 8
     /// Beside people, busy clients always get one unit for this many ordinary ones.
     private static let ordinaryPerSpare: UInt64 = 16
     /// From this many people on, they are many.
@@ -109,7 +112,8 @@ struct SpareCapacity: Sendable {
         countOrdinary(0, now: now)
         let waiting = UInt64(period.waitingClientsMax)
         if !isSliced {
-            let loadMax = now.since(period.start).nanoseconds / 100 * SpareCapacity.loadPercentMax
+            let (few, flood): (UInt64, UInt64) = SpareCapacity.loadPercentMax
+            let loadMax = now.since(period.start).nanoseconds / 100 * (waiting > SpareCapacity.fewClients ? flood : few)
             if period.processorTime + period.lateness > loadMax {
                 perSecond /= 2
             } else if waiting > 0 {
