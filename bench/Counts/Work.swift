@@ -7,22 +7,22 @@ struct Work {
     /// The events of its machine.
     var steps: Int = 0
     var peerWrites: Int = 0
-    /// The messages in the lists that it has sent. A list counts as one message.
-    private var listed: Int = 0
     var syncs: Int = 0
     var clientReads: Int = 0
     var clientWrites: Int = 0
     /// Those that it has sent to other nodes, by kind.
     private var peerMessages: [String: Int] = [:]
+    /// What their lists contain, by kind. A list counts as one message.
+    private var listed: [String: Int] = [:]
     /// By kind. The cleaner does not run, so its copies are missing.
     private var records: [String: Int] = [:]
 
     var rows: [String: Int] {
         var rows: [String: Int] = [
             "steps": steps, "peer-writes": peerWrites, "syncs": syncs, "client-reads": clientReads,
-            "client-writes": clientWrites, "listed": listed,
+            "client-writes": clientWrites,
         ]
-        for (name, kinds) in [("peer-messages", peerMessages), ("records", records)] {
+        for (name, kinds) in [("peer-messages", peerMessages), ("listed", listed), ("records", records)] {
             rows[name] = kinds.values.reduce(0, +)
             for (kind, count) in kinds { rows["\(name):\(kind)"] = count }
         }
@@ -30,7 +30,12 @@ struct Work {
     }
 
     mutating func count(_ message: PeerMessage) {
-        if case .list(let list) = message { listed += list.messages.count }
+        peerMessages[Work.kind(of: message), default: 0] += 1
+        guard case .list(let list) = message else { return }
+        for part in list.messages { listed[Work.kind(of: part), default: 0] += 1 }
+    }
+
+    private static func kind(of message: PeerMessage) -> String {
         let value: Any =
             switch message {
             case .request(let request): request.kind
@@ -38,7 +43,7 @@ struct Work {
             case .presence(let presence): presence
             case .fanOut, .list, .subscribeAgain, .identity: message
             }
-        peerMessages[Mirror(reflecting: value).children.first?.label ?? "\(value)", default: 0] += 1
+        return Mirror(reflecting: value).children.first?.label ?? "\(value)"
     }
 
     mutating func count(_ record: LogRecord) {

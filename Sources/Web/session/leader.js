@@ -81,7 +81,7 @@ export async function lead({ account, database, api, node, share, term, socket }
                 repairs = repairs.then(() => commands.repairGroups()).catch(fail);
             }
             if (device.state.self.doubtedMs && (action.type === "drained" || action.type === "trust")) {
-                if (action.type === "drained") logins = api.get("devices").catch(() => {});
+                logins ??= api.get("devices").catch(() => (logins = undefined));
                 void Promise.all([logins, loadRestores()]).then(([answer]) =>
                     answer && connection.do(({ state }) => restores?.markOrphans(state, database, answer.devices)));
             }

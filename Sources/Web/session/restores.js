@@ -83,12 +83,12 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
  *
  * @param {State} state
  * @param {Parameters<typeof followRestore>[1]} database
- * @param {{ device: string }[]} [logins] From an answer on this connection. A device without one is gone too.
+ * @param {{ device: string }[]} logins From an answer on this connection. A device without one is gone too.
  */
 export async function markOrphans(state, database, logins) {
     const [times, devices] = [state.self.doubtedMs ?? [], state.contacts.get(state.user)?.chain.devices];
     const listed = [...(devices?.keys() ?? [])].map(String)
-        .filter((id) => logins?.some(({ device }) => device === id) ?? true);
+        .filter((id) => logins.some(({ device }) => device === id));
     // It reads the whole history.
     const orphansMarkedFor = `${times.at(-1)} ${listed}`;
     if (!state.isListed || state.link.drainedAtMs === undefined) return;

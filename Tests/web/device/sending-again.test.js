@@ -141,7 +141,7 @@ scenario("sending again: the messages of a device that is gone are marked, but n
     const entries = [`${device}`, "7"].map((id, key) => ({ ...own, key, message: id, origin: [id, "1", 1] }));
     const history = /** @type {any} */ ({ async *everyEntry() { yield* entries; }, chats: async () => [] });
     const marked = async () => {
-        await alice.connection.ask(({ state }) => markOrphans(state, history));
+        await alice.connection.ask(({ state }) => markOrphans(state, history, [{ device: `${device}` }]));
         return alice.updates.splice(0).flatMap(({ type, key }) => (type === "mayBeLost" ? key : []));
     };
     await restore(alice);

@@ -47,22 +47,29 @@ test("restores: two ticks of a removed device cause one line if there is a furth
     list(state, "alice", 1n);
     list(state, "bob", 2n, 3n);
     list(state, "carol", 4n);
+    const logins = [{ device: "1" }, { device: "5" }];
     const own = { author: "alice", tick: ticks.delivered, type: "text", atMs: 1500, origin: ["7", "1", 1] };
     const entries = [
         { chat: "bob" }, { chat: "bob" }, { chat: "carol" }, { chat: "unknown" }, { chat: "~hens" },
         { chat: "~early", atMs: 1 }, { chat: "~listed", origin: ["1", "1", 1] }, { chat: "~again", wasDelivered: true },
         { chat: "~imported", atMs: 600 },
     ].map((fields, key) => ({ ...own, key, message: `${key}`, ...fields }));
-    await markOrphans(state, history(entries));
+    await markOrphans(state, history(entries), logins);
     same(takeLines(state), ["bob", "unknown", "~hens"]);
     const sample = await load("../released/records/browser-judged-orphans");
     same(state.self.judgedOrphans, sample.judgedOrphans);
     list(state, "alice", 1n, 5n);
-    await markOrphans(state, history(entries));
+    await markOrphans(state, history(entries), logins);
     same(takeLines(state), []);
     list(state, "alice", 5n);
-    await markOrphans(state, history(entries));
+    await markOrphans(state, history(entries), logins);
     same(takeLines(state), ["~listed"]);
+    list(state, "alice", 5n, 6n);
+    entries.push({ ...own, key: 9, message: "9", chat: "~loggedOut", origin: ["6", "1", 1] });
+    await markOrphans(state, history(entries), [{ device: "6" }]);
+    same(takeLines(state), []);
+    await markOrphans(state, history(entries), logins);
+    same(takeLines(state), ["~loggedOut"]);
 });
 
 test("restores: a change of the lost time without a seed causes a line", async () => {

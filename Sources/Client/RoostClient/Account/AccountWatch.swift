@@ -16,7 +16,7 @@ struct AccountWatch {
     private static let pause: TimeSpan = .milliseconds(500)
 
     /// The account's devices that are logged in, by the latest answer on this connection.
-    private(set) var logins: [String]?
+    private var logins: [String]?
     private var task: Task<Void, Never>?
     private var isDue: Bool = false
     private var hasAsked: Bool = false
@@ -72,10 +72,9 @@ struct AccountWatch {
         try await client.wait(to: "set the password") { client.network.watch.ownChanges == 0 }
         guard !Task.isCancelled else { throw .cancelled }
         try change(of: client) { $0.take(answer) }
-        let logins: [String] = answer.devices.map(\.device)
-        client.network.watch.logins = logins
+        client.network.watch.logins = answer.devices.map(\.device)
         if try client.read({ try !Restores($0).doubted.isEmpty }) {
-            try client.step { try Restores($0.history).markOrphans(client.machine, logins: logins) }
+            try client.step { try markOrphans(in: $0.history, of: client) }
         }
         guard client.state == .ready, let device = client.login.device else { return }
         let chain: DeviceChain = try client.ownChain()
@@ -85,6 +84,12 @@ struct AccountWatch {
         }
         let code: UInt64? = try client.ownChain().code(endedBesides: device)?.rawValue
         try change(of: client) { $0.take(endedCode: code) }
+    }
+
+    /// Does nothing until this connection has the logins, and has opened all waiting messages.
+    static func markOrphans(in history: History, of client: isolated RoostClient) throws {
+        guard case .online = client.connection, let logins = client.network.watch.logins else { return }
+        try Restores(history).markOrphans(client.machine, logins: logins)
     }
 
     /// Gives this connection's first question up to two seconds, because the program may exit next.

@@ -60,7 +60,7 @@ extension RoostClient {
         }
         try await wait(to: "publish this device's keys") { state == .ready }
         try step { step in
-            try Restores(step.history).markOrphans(machine, logins: network.watch.logins)
+            try AccountWatch.markOrphans(in: step.history, of: self)
             for name in try step.history.witnesses() {
                 try step.history.setValue(true, named: "witness \(name)")
                 try step.history.write(.latestRequest(beforeMs: UInt64(clamping: try step.history.nodeTime)), to: name)

@@ -91,9 +91,9 @@ package struct Restores {
     }
 
     /// Call it when the account's devices have changed, and when their messages have come.
-    /// A device without a login sends nothing either. `logins` are `nil` until this connection has asked for them.
-    func markOrphans(_ machine: DeviceMachine?, logins: [String]?) throws {
-        guard let logins, let session = machine?.encryption, session.isListed else { return }
+    /// A device without a login sends nothing either.
+    func markOrphans(_ machine: DeviceMachine?, logins: [String]) throws {
+        guard let session = machine?.encryption, session.isListed else { return }
         let times: [ClosedRange<Int64>] = try doubted
         let listed: [DeviceID] = session.keys.ownChain.devices.map(\.id).filter { logins.contains("\($0)") }
         for time in times { try Resends(history).markOrphans(within: time, listed: listed) }

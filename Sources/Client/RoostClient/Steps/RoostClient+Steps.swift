@@ -23,7 +23,7 @@ extension RoostClient {
                 isMachineAhead = true
                 try exchangeWithMachine(in: step)
                 if head != machine?.encryption.keys.ownChain.head {
-                    try Restores(history).markOrphans(machine, logins: network.watch.logins)
+                    try AccountWatch.markOrphans(in: history, of: self)
                 }
                 return (value, step)
             }

@@ -68,7 +68,7 @@ import Testing
     }
 
     @Test(arguments: [1, 300] as [UInt64])
-    func `beside people, a flood gets eight messages a second however many clients take part`(clients: UInt64) {
+    func `on a busy loop, a flood gets eight messages a second however many clients take part`(clients: UInt64) {
         var loop = Loop()
         loop.connect(1...clients)
         let (rate, delayed) = (loop.rate(), loop.delayedPeople)
