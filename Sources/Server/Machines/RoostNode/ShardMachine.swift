@@ -325,7 +325,7 @@ public struct ShardMachine: Sendable {
     @inline(never)
     private mutating func handle(_ list: PeerList, from peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
         let start: Int = actions.count
-        replica.log.gatherMarks()
+        replica.gatherMarks()
         for message in list.messages { handle(message, from: peer, now: now, into: &actions) }
         replica.logGathered(into: &actions)
         gateway.lend { ListPacker.pack(&actions, from: start, &$1) }

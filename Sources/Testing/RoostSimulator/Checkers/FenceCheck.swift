@@ -36,6 +36,14 @@ final class FenceCheck {
         return "n\(node.index) confirms messages under the former version \(request.version) of slot \(request.slot)"
     }
 
+    /// Splits a list with a stale request, because `served` needs the actions of that request alone.
+    static func parts(of message: PeerMessage, ring: RingTable?) -> [PeerMessage] {
+        guard case .list(let list) = message else { return [message] }
+        for case .request(let request) in list.messages
+        where request.countedToken != nil && ring?.version(of: request.slot) != request.version { return list.messages }
+        return [message]
+    }
+
     /// Checks what a replica does with a request. One with another version must change nothing and get no answer that
     /// counts. Returns what is wrong; `nil` if nothing is.
     static func served(

@@ -127,13 +127,16 @@ extension Simulation {
     /// Runs a function with a node's shard.
     mutating func shard(_ index: Int, _ event: (inout Simulation, inout [ShardAction]) -> Void) {
         guard nodes[index].isRunning else { return }
-        var actions = shardActions
-        shardActions = []
+        var actions: [ShardAction] = exchange(&shardActions, with: [])
         let work: Int? = stepCost == nil ? nil : nodes[index].shard.work
         event(&self, &actions)
-        // A node takes messages to itself in the same step, as in production.
-        var place = 0
-        while place < actions.count {
+        // As in production, a message to the node itself waits for the actions so far: the log may refuse one.
+        var (place, own): (Int, ArraySlice<PeerMessage>) = (0, [])
+        while place < actions.count || !own.isEmpty {
+            guard place < actions.count else {
+                hear(own.removeFirst(), from: index, on: index, into: &actions)
+                continue
+            }
             let action = actions[place]
             place += 1
             if mutant != nil { liar.tamper(action, on: index, now: clock(index), into: &actions) }
@@ -143,13 +146,13 @@ extension Simulation {
                     nodes[index].outbox.send(exported, to: peer, in: region)
                     continue
                 }
-                noteSent(message, from: index, to: peer)
+                for part in message.unpacked { noteSent(part, from: index, to: peer) }
                 guard peer == nodes[index].id else {
                     if let to = nodes.route(from: index, to: peer) { send(.message(message), from: index, to: to) }
                     continue
                 }
                 show(message, sentBy: index)
-                hear(wire.roundTrip(message), from: index, on: index, into: &actions)
+                own.append(wire.roundTrip(message))
             } else {
                 carryOut(action, on: index)
             }
@@ -163,22 +166,14 @@ extension Simulation {
 
     /// A node's shard gets a message, or what a mutant makes of it.
     mutating func hear(_ message: PeerMessage, from: Int, on index: Int, into actions: inout [ShardAction]) {
-        // The check of the fence needs the actions of each stale request alone.
-        if case .list(let list) = message, list.messages.contains(where: { isStale($0, on: index) }) {
-            for message in list.messages { hear(message, from: from, on: index, into: &actions) }
-            return
+        for part in FenceCheck.parts(of: message, ring: nodes[index].table) {
+            for (sender, altered) in liar.tampered(part, from: from, to: index) {
+                let (before, ring) = (actions.count, nodes[index].table)
+                nodes[index].shard.peerSent(altered, from: nodes[sender].id, now: clock(index), into: &actions)
+                guard case .request(let request) = part else { continue }
+                violate(.fence, ifAny: FenceCheck.served(request, by: index, ring: ring, actions[before...]))
+            }
         }
-        for (sender, altered) in liar.tampered(message, from: from, to: index) {
-            let before = actions.count
-            nodes[index].shard.peerSent(altered, from: nodes[sender].id, now: clock(index), into: &actions)
-            guard case .request(let request) = message else { continue }
-            violate(.fence, ifAny: FenceCheck.served(request, by: index, ring: nodes[index].table, actions[before...]))
-        }
-    }
-
-    private func isStale(_ message: PeerMessage, on index: Int) -> Bool {
-        guard case .request(let request) = message, case .accountCheck = request.kind else { return false }
-        return nodes[index].table?.version(of: request.slot) != request.version
     }
 
     /// A node sends a message: requests are remembered and answers are checked.
@@ -195,9 +190,7 @@ extension Simulation {
             if peer != nodes[index].id { record.presenceMessages += 1 }
         case .fanOut(let fanOut):
             if let to = nodes.places[peer] { syncCheck.noteFanOut(fanOut, in: nodes.region(of: to)) }
-        case .list(let list):
-            for message in list.messages { noteSent(message, from: index, to: peer) }
-        case .subscribeAgain, .identity:
+        case .subscribeAgain, .identity, .list:
             break
         }
     }

@@ -71,6 +71,11 @@ package struct AccountTable: Sendable {
         entries.index(forKey: user).flatMap { entries.values[$0].mailbox.streams[key] }
     }
 
+    /// Removes a message that the log refused.
+    mutating func withdraw(_ key: StreamKey, number: StreamNumber, from user: Address) {
+        if let index = self.index(of: user) { self[index].withdraw(key, number: number) }
+    }
+
     /// Whether a mailbox or register still needs a record. The buffer saves a copy of the entry.
     func isLive(_ record: ReplicaRecord, at location: LogLocation) -> Bool {
         guard let index = record.user.flatMap({ entries.index(forKey: $0) }) else { return false }

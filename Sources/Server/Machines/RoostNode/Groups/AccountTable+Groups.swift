@@ -65,6 +65,13 @@ extension AccountTable {
         }
     }
 
+    /// Removes a message that the log refused: it was never stored.
+    mutating func withdraw(_ head: ReplicaRecord.FanOutHead) {
+        for recipient in head.recipients {
+            withdraw(.ofGroup(head.group, since: recipient.since), number: head.number, from: recipient.member)
+        }
+    }
+
     func hasUnlogged(_ group: Address) -> Bool {
         self[group]?.mailbox.streams.values.contains { stream in
             stream.pending.contains { $0.location == nil }

@@ -101,13 +101,6 @@ extension ReplicaMachine {
         return accounts[index].skip(key, from: group, upTo: recipient.floor, freed: &freed).map { ($0, recipient.slot) }
     }
 
-    /// Removes a message that the log refused: it was never stored.
-    mutating func withdraw(_ head: ReplicaRecord.FanOutHead) {
-        for recipient in head.recipients {
-            withdraw(.ofGroup(head.group, since: recipient.since), number: head.number, from: recipient.member)
-        }
-    }
-
     /// Handles group messages that are on disk: notes their locations, informs the sessions, and confirms to the
     /// sequencer the slots in which every mailbox has all of them.
     mutating func fanOutDurable(

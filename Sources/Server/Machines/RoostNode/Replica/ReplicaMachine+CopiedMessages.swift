@@ -81,9 +81,9 @@ extension ReplicaMachine {
         if let name = copied.name { shared.copyWritten(name, at: nil) }
         switch copied.record {
         case .message(let head):
-            withdraw(head.key, number: head.number, from: head.recipient)
+            accounts.withdraw(head.key, number: head.number, from: head.recipient)
         case .fanOut(let head), .sharing(let head, _):
-            withdraw(head)
+            accounts.withdraw(head)
         case .bundle(let head):
             bundleWritten(of: Whole(of: head.whole, in: slot), at: nil)
         default:

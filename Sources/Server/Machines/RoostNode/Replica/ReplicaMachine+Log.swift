@@ -71,6 +71,8 @@ extension ReplicaMachine {
     /// Retries some of the records that had to wait.
     mutating func logStalled(into actions: inout [ShardAction]) { log.logStalled(&accounts, into: &actions) }
 
+    mutating func gatherMarks() { log.gatherMarks() }
+
     mutating func logGathered(into actions: inout [ShardAction]) { log.logGathered(&accounts, into: &actions) }
 
     /// Handles an append that the log refused because its queue is full.
@@ -80,7 +82,7 @@ extension ReplicaMachine {
         case .messages(_, _, let batch, let floor, let appended, let gateway):
             log.stallMarks(of: floor)
             for place in appended.reversed() {
-                withdraw(batch.key, number: batch.messages[place].number, from: batch.recipient)
+                accounts.withdraw(batch.key, number: batch.messages[place].number, from: batch.recipient)
             }
             if let gateway, let first = appended.first {
                 let kind = GatewayReply.Kind.refused(.overloaded, at: batch.messages[first].number)
@@ -107,8 +109,10 @@ extension ReplicaMachine {
             for case .message(let head) in records { expiryQueue.note(.soon(after: wallTime), in: head.recipient) }
         case .fanOut(_, let floors, let heads, _, _):
             log.stallMarks(of: floors)
-            for case .message(let head) in floors { withdraw(head.key, number: head.number, from: head.recipient) }
-            for head in heads.reversed() { withdraw(head) }
+            for case .message(let head) in floors {
+                accounts.withdraw(head.key, number: head.number, from: head.recipient)
+            }
+            for head in heads.reversed() { accounts.withdraw(head) }
         }
     }
 

@@ -53,11 +53,6 @@ extension ReplicaMachine {
         }
     }
 
-    /// Removes a message that the log refused.
-    mutating func withdraw(_ key: StreamKey, number: StreamNumber, from user: Address) {
-        if let index = accounts.index(of: user) { accounts[index].withdraw(key, number: number) }
-    }
-
     /// Handles durable messages: pushes those that had to wait, or announces their numbers.
     mutating func notifySessions(
         of batch: ReplicaRequest.Replicate, appended: [Int], at entry: Int, into actions: inout [ShardAction]
