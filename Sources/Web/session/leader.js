@@ -80,7 +80,8 @@ export async function lead({ account, database, api, node, share, term, socket }
             if (action.type === "drained" || (action.type === "trust" && action.trust.repairs)) {
                 repairs = repairs.then(() => commands.repairGroups()).catch(fail);
             }
-            if (device.state.self.doubtedMs && (action.type === "drained" || action.type === "trust")) {
+            const { self, link } = device.state;
+            if (self.doubtedMs && link.drainedAtMs !== undefined && ["drained", "trust"].includes(action.type)) {
                 logins ??= api.get("devices").catch(() => (logins = undefined));
                 void Promise.all([logins, loadRestores()]).then(([answer]) =>
                     answer && connection.do(({ state }) => restores?.markOrphans(state, database, answer.devices)));

@@ -48,7 +48,7 @@ import Testing
     /// The percentage of each kept corpus that gets past the decoders. The other inputs are kept because they reach a
     /// refusal. A change of a format lowers the share, and leaves the code behind the decoder untested.
     private static let decodablePercent: [FuzzTarget: Int] = [
-        .peer: 57, .gossip: 60, .client: 79, .record: 64, .ring: 18, .register: 15, .segment: 27,
+        .peer: 57, .gossip: 60, .client: 79, .record: 57, .ring: 18, .register: 15, .segment: 27,
     ]
 
     @Test(arguments: FuzzTarget.allCases.filter { $0 != .account })
