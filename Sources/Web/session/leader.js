@@ -52,6 +52,12 @@ export async function lead({ account, database, api, node, share, term, socket }
     /** @type {Promise<any> | undefined} */
     let logins;
     const loadRestores = async () => (restores ??= await load("./restores.js").catch(fail));
+    const markOrphans = () => {
+        if (!device.state.self.doubtedMs || device.state.link.drainedAtMs === undefined) return;
+        logins ??= api.get("devices").catch(() => (logins = undefined));
+        void Promise.all([logins, loadRestores()]).then(([answer]) =>
+            answer && connection.do(({ state }) => restores?.markOrphans(state, database, answer.devices)));
+    };
     const connection = new Connection({
         device, api, node, socket,
         async prepare(welcome) {
@@ -80,12 +86,7 @@ export async function lead({ account, database, api, node, share, term, socket }
             if (action.type === "drained" || (action.type === "trust" && action.trust.repairs)) {
                 repairs = repairs.then(() => commands.repairGroups()).catch(fail);
             }
-            const { self, link } = device.state;
-            if (self.doubtedMs && link.drainedAtMs !== undefined && ["drained", "trust"].includes(action.type)) {
-                logins ??= api.get("devices").catch(() => (logins = undefined));
-                void Promise.all([logins, loadRestores()]).then(([answer]) =>
-                    answer && connection.do(({ state }) => restores?.markOrphans(state, database, answer.devices)));
-            }
+            if (action.type === "drained" || action.type === "trust") markOrphans();
             if (action.type === "reconnect") database.isReplaced().then((is) => is && term.end(), () => {});
             if (action.type !== "stop") return share(action);
             // A leader that has slept through its replacement is refused by the database and by the node.
@@ -164,7 +165,10 @@ export async function lead({ account, database, api, node, share, term, socket }
     connection.open();
     database.change(({ marks }) => marks.doubtUnchecked()).then(report)
         .then(async () => readers.note(await database.chats())).catch(fail);
-    const asking = setInterval(() => device.session.isOnline && readers.ask(), askingPauseMs);
+    const asking = setInterval(() => {
+        if (device.session.isOnline) void readers.ask();
+        if (!device.state.self.orphansMarkedFor && device.state.held.size === 0) markOrphans();
+    }, askingPauseMs);
     const ending = setInterval(() => database.removeEnded(Date.now()).then(report, fail), endingPauseMs);
     return {
         take(command) {

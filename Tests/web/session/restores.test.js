@@ -79,6 +79,9 @@ test("restores: a gone device's message that waits for keys is marked when it ha
     state.held.set(1, /** @type {any} */ ({ id: 1, incoming: { place: { author: "alice" } } }));
     await markOrphans(state, history([]), [{ device: "1" }]);
     state.held.delete(1);
+    state.updates.push(/** @type {any} */ ({ type: "message", message: { author: "alice" } }));
+    await markOrphans(state, history([]), [{ device: "1" }]);
+    state.updates.length = 0;
     const opened = { author: "alice", chat: "bob", tick: ticks.sent, type: "text", atMs: 1500, key: 3, message: "3" };
     await markOrphans(state, history([{ ...opened, origin: ["7", "1", 1] }]), [{ device: "1" }]);
     same(state.updates, [{ type: "mayBeLost", key: 3 }]);
