@@ -21,6 +21,8 @@ export class Person {
     sends = /** @type {any[]} */ ([]);
     /** How many `receiptsKnown` frames it has written. */
     confirmations = 0;
+    /** How often it has asked for a new search for orphans. */
+    doubtedCount = 0;
     /** Of all runs. */
     failures = /** @type {Record<string, number>} */ ({});
     trust = noTrust();
@@ -89,6 +91,7 @@ export class Person {
             socket: /** @type {any} */ (Socket), now: () => Date.now() + this.clockMs,
             save: (records, updates) => this.#save(records, updates), prepare: this.prepare,
             tell: (action) => {
+                if (action.type === "doubted") this.doubtedCount++;
                 if (action.type === "stop") this.errors.push({ code: `STOPPED ${action.code}`, text: action.text });
                 if (action.type === "reconnect") setTimeout(() => this.connection.hurry(), 200);
             },

@@ -30,20 +30,9 @@ struct Work {
     }
 
     mutating func count(_ message: PeerMessage) {
-        peerMessages[Work.kind(of: message), default: 0] += 1
+        peerMessages[message.kindName, default: 0] += 1
         guard case .list(let list) = message else { return }
-        for part in list.messages { listed[Work.kind(of: part), default: 0] += 1 }
-    }
-
-    private static func kind(of message: PeerMessage) -> String {
-        let value: Any =
-            switch message {
-            case .request(let request): request.kind
-            case .reply(let reply): reply.kind
-            case .presence(let presence): presence
-            case .fanOut, .list, .subscribeAgain, .identity: message
-            }
-        return Mirror(reflecting: value).children.first?.label ?? "\(value)"
+        for part in list.messages { listed[part.kindName, default: 0] += 1 }
     }
 
     mutating func count(_ record: LogRecord) {

@@ -144,9 +144,20 @@ export class Device {
             state.records.set("trust", trust);
             state.actions.unshift({ type: "trust", trust });
         }
+        // A search for orphans reads the saved history, so even one in this step has missed such a message.
+        if (state.updates.some((update) => update.type === "message" && this.#isDoubted(update.message))) {
+            state.changeSelf({ orphansMarkedFor: undefined });
+            state.actions.push({ type: "doubted" });
+        }
         const records = new Map(state.records);
         state.records.clear();
         return { records, updates: state.updates.splice(0), actions: state.actions.splice(0) };
+    }
+
+    /** @param {import("./state.js").Place} place */
+    #isDoubted({ author, atMs }) {
+        const { user, self } = this.state;
+        return author === user && self.doubtedMs?.some(([from, to]) => from <= atMs && atMs <= to);
     }
 
     /** @param {"readUpTo" | "ackDue"} position @param {import("./state.js").Place} place */

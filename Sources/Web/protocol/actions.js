@@ -13,6 +13,7 @@
  * - `refused`: a message of this device will never be sent.
  * - `told`: a frame for the history or the screen, such as `receipt`, `presence`, `typing`, or an `error`.
  * - `online`, `drained`: the connection is authenticated; its backlog is complete.
+ * - `doubted`: an own message of a lost time has entered the history.
  * - `abort`: the connection is dead. Close it.
  * - `reconnect`: connect again after this time, to a random other node.
  * - `stop`: do not reconnect.
@@ -22,7 +23,7 @@
  *     { type: "sent", id: number, sentAtMs?: number } | { type: "stale", to: string, ids: number[], other: number } |
  *     { type: "trust", trust: import("../device/trust.js").Trust } | { type: "reused" } |
  *     { type: "refused", id: number, code: string, text: string } | { type: "told", frame: Frame } |
- *     { type: "online", welcome: any } | { type: "drained" } | { type: "abort" } |
+ *     { type: "online", welcome: any } | { type: "drained" | "doubted" } | { type: "abort" } |
  *     { type: "reconnect", afterMs: number } | { type: "stop", code: number, text: string }} Action
  */
 

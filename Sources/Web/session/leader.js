@@ -52,7 +52,7 @@ export async function lead({ account, database, api, node, share, term, socket }
     /** @type {Promise<any> | undefined} */
     let logins;
     const loadRestores = async () => (restores ??= await load("./restores.js").catch(fail));
-    const markOrphans = () => {
+    const searchOrphans = () => {
         if (!device.state.self.doubtedMs || device.state.link.drainedAtMs === undefined) return;
         logins ??= api.get("devices").catch(() => (logins = undefined));
         void Promise.all([logins, loadRestores()]).then(([answer]) =>
@@ -86,7 +86,7 @@ export async function lead({ account, database, api, node, share, term, socket }
             if (action.type === "drained" || (action.type === "trust" && action.trust.repairs)) {
                 repairs = repairs.then(() => commands.repairGroups()).catch(fail);
             }
-            if (action.type === "drained" || action.type === "trust") markOrphans();
+            if (["drained", "trust", "doubted"].includes(action.type)) searchOrphans();
             if (action.type === "reconnect") database.isReplaced().then((is) => is && term.end(), () => {});
             if (action.type !== "stop") return share(action);
             // A leader that has slept through its replacement is refused by the database and by the node.
@@ -165,10 +165,7 @@ export async function lead({ account, database, api, node, share, term, socket }
     connection.open();
     database.change(({ marks }) => marks.doubtUnchecked()).then(report)
         .then(async () => readers.note(await database.chats())).catch(fail);
-    const asking = setInterval(() => {
-        if (device.session.isOnline) void readers.ask();
-        if (!device.state.self.orphansMarkedFor && device.state.held.size === 0) markOrphans();
-    }, askingPauseMs);
+    const asking = setInterval(() => device.session.isOnline && readers.ask(), askingPauseMs);
     const ending = setInterval(() => database.removeEnded(Date.now()).then(report, fail), endingPauseMs);
     return {
         take(command) {

@@ -111,10 +111,7 @@ export async function markOrphans(state, database, logins) {
         const isUnknown = chat !== state.user && state.readers(chat).length === 0;
         if (isUnknown || hasFurtherDevices(state, chat)) state.updates.push({ type: "notSentAgain", id: noId, chat });
     }
-    // A message that waits for keys, or has opened in this step, is not in the history yet.
-    const waits = state.held.all.some(({ incoming }) => incoming.place.author === state.user)
-        || state.updates.some((update) => update.type === "message" && update.message.author === state.user);
-    state.changeSelf({ orphansMarkedFor: waits ? undefined : orphansMarkedFor, judgedOrphans: [...chats.keys()] });
+    state.changeSelf({ orphansMarkedFor, judgedOrphans: [...chats.keys()] });
 }
 
 /** @param {State} state @param {string} user */

@@ -100,6 +100,29 @@ import Testing
     }
 
     @Test(arguments: [false, true])
+    func `a late own message of a lost time is searched for too`(isLost: Bool) throws {
+        struct Known: Codable {
+            let start: Int64
+            let end: Int64
+            let generation: Int
+            let doubted: ClosedRange<Int64>
+        }
+        let test: TestHistory = try TestHistory()
+        let bob: Address = try #require(Address("bob"))
+        let end: Int64 = isLost ? test.now : test.now - 1
+        let isDue: Bool = try test.run { (history: History) -> Bool in
+            try history.setValue([Known(start: 0, end: end, generation: 1, doubted: 0...end)], named: "lostTimes")
+            try Resends(history).warnOfOrphans(within: [0...end], listed: []) { _ in true }
+            try history.receive(.text("egg"), hash: .random(), test.arrival(from: "alice"))
+            try history.receive(StreamReceipt(reader: bob, key: TestHistory.key, deliveredUpTo: 1, readUpTo: 0))
+            try Resends(history).warnOfOrphans(within: [0...end], listed: []) { _ in true }
+            return history.effects.mayHaveOrphans
+        }
+        let hasLine: Bool = try test.messages().last?.note == .notSentAgain
+        #expect(isDue == isLost && hasLine == isLost)
+    }
+
+    @Test(arguments: [false, true])
     func `a message that has had its line, or is from before the linking, causes none`(isOlder: Bool) throws {
         struct Judged: Codable {
             let ends: [Int64]

@@ -315,3 +315,20 @@ scenario("a message of an ended identity shows as a gap, and is reported to its 
     await until("she is told", () => next.updates.some(({ ids }) => ids?.includes(message)));
     same([bob.texts, bob.got("waiting").length + bob.got("lost").length > 0], [[], true]);
 }, { hasFaults: true });
+
+scenario("sending again: a late own message of a lost time makes the search for orphans due again", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    const laptop = await link(alice);
+    /** @param {import("../person.js").Person} author @param {string} to @param {number} endMs */
+    const searchAfter = async (author, to, endMs) => {
+        await alice.connection.ask(({ state }) => state.changeSelf({ doubtedMs: [[0, endMs]], orphansMarkedFor: "1" }));
+        const before = alice.doubtedCount;
+        await tell(author, to, `${to} ${endMs}`, alice);
+        await rest(alice);
+        return [!alice.device.state.self.orphansMarkedFor, alice.doubtedCount > before];
+    };
+    same(await searchAfter(laptop, bob.name, 1), [false, false]);
+    same(await searchAfter(laptop, bob.name, Infinity), [true, true]);
+    await rest(laptop);
+    same(await searchAfter(bob, alice.name, Infinity), [false, false]);
+});

@@ -350,6 +350,24 @@ if (typeof document !== "undefined") {
         });
     });
 
+    test("imported own messages get their ticks, also if a receipt has come before them", async () => {
+        const chat = "~5f0c2a91d3e4b687";
+        const reached = (/** @type {number} */ upTo) => ({
+            type: "groupReceipt", receipt: { group: chat, members: 3, delivered: [{ upTo, members: 3 }], read: [] },
+        });
+        let file = new Blob();
+        await withDatabase(async (database) => {
+            await save(database, [received(2, {}, { chat, author: account.user })]);
+            file = await database.exportHistory();
+        });
+        await withDatabase(async (database) => {
+            await save(database, [received(3, {}, { chat }), reached(1)]);
+            await database.importHistory(file);
+            await save(database, [reached(3)]);
+            same((await database.entries(chat))[0].tick, ticks.delivered);
+        });
+    });
+
     test("a database from before the encryption keeps its history and sends no plain body", async () => {
         await Database.delete(account.user);
         const old = await openDatabase("roost mira", 1);

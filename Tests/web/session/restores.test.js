@@ -72,21 +72,6 @@ test("restores: two ticks of a removed device cause one line if there is a furth
     same(takeLines(state), ["~loggedOut"]);
 });
 
-test("restores: a gone device's message that waits for keys is marked when it has opened", async () => {
-    const state = await newState();
-    state.changeSelf({ doubtedMs: [[1000, 2000]] });
-    list(state, "alice", 1n);
-    state.held.set(1, /** @type {any} */ ({ id: 1, incoming: { place: { author: "alice" } } }));
-    await markOrphans(state, history([]), [{ device: "1" }]);
-    state.held.delete(1);
-    state.updates.push(/** @type {any} */ ({ type: "message", message: { author: "alice" } }));
-    await markOrphans(state, history([]), [{ device: "1" }]);
-    state.updates.length = 0;
-    const opened = { author: "alice", chat: "bob", tick: ticks.sent, type: "text", atMs: 1500, key: 3, message: "3" };
-    await markOrphans(state, history([{ ...opened, origin: ["7", "1", 1] }]), [{ device: "1" }]);
-    same(state.updates, [{ type: "mayBeLost", key: 3 }]);
-});
-
 test("restores: a change of the lost time without a seed causes a line", async () => {
     const state = await newState();
     const deletion = { type: "deletion", about: toBase64(new Uint8Array(16)) };

@@ -53,7 +53,7 @@ extension History {
         if !isUnread { try startLifetime(of: id) }
         if arrival.author == user {
             try settle(id, isNew: true)
-            try Restores(self).doubtReader(of: arrival)
+            try Restores(self).receiveOwn(arrival)
         }
         try run("UPDATE payload SET message = ? WHERE hash = ?", [id, hash.data])
         try applyEarlyChanges(of: hash, to: id, in: arrival.conversation)

@@ -22,6 +22,8 @@ package final class History {
         var reread: Set<String> = []
         /// Whether the nodes must be asked about the account of a reader.
         var hasDoubts = false
+        /// Whether another own device's message of a lost time has come.
+        package var mayHaveOrphans: Bool = false
     }
 
     static let ownerName = "owner"

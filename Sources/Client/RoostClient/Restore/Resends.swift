@@ -189,6 +189,15 @@ package struct Resends {
         try history.setValue(judged, named: Resends.judgedName)
     }
 
+    /// Makes the search for orphans due at the end of this step.
+    func searchAgain() throws {
+        history.effects.mayHaveOrphans = true
+        guard let before = try history.value(Judged.self, named: Resends.judgedName), !before.ends.isEmpty else {
+            return
+        }
+        try history.setValue(Judged(ends: [], listed: [], keys: before.keys), named: Resends.judgedName)
+    }
+
     /// The device that has sent a message, unless it is listed. It is empty if the row names none.
     private static func removedDevice(of row: Row, _ listed: [DeviceID]) -> String? {
         let device: String = String((row["sentOn"] as String? ?? "").prefix { $0 != ":" })

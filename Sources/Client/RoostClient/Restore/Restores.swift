@@ -90,7 +90,7 @@ package struct Restores {
         if hasLost { try history.tell(.databaseRestored) }
     }
 
-    /// Call it when the account's devices have changed, and when their messages have come.
+    /// Call it when the account's devices have changed, and when a message of a lost time has come.
     /// A device without a login sends nothing either.
     func markOrphans(_ machine: DeviceMachine?, logins: [String]) throws {
         guard let session = machine?.encryption, session.isListed else { return }
@@ -108,8 +108,10 @@ package struct Restores {
     }
 
     /// Call it for a message of another own device. One that has waited missed the questions after a lost time.
-    func doubtReader(of arrival: Arrival) throws {
-        guard arrival.conversation != history.user, let notedAt = try known.last?.notedAt,
+    func receiveOwn(_ arrival: Arrival) throws {
+        let known: [Known] = try known
+        if known.contains(where: { $0.doubted?.contains(arrival.time) == true }) { try Resends(history).searchAgain() }
+        guard arrival.conversation != history.user, let notedAt = known.last?.notedAt,
             arrival.time <= notedAt + Resends.slack
         else { return }
         try DeletedReaders(history).doubt(arrival.conversation, at: arrival.time)

@@ -22,7 +22,7 @@ extension RoostClient {
                 let value = try body(step)
                 isMachineAhead = true
                 try exchangeWithMachine(in: step)
-                if head != machine?.encryption.keys.ownChain.head {
+                if history.effects.mayHaveOrphans || head != machine?.encryption.keys.ownChain.head {
                     try AccountWatch.markOrphans(in: history, of: self)
                 }
                 return (value, step)

@@ -24,17 +24,6 @@ struct EventCostTests {
     }
 
     /// The name of a message's innermost case.
-    private static func kind(of message: PeerMessage) -> String {
-        let value: Any =
-            switch message {
-            case .request(let request): request.kind
-            case .reply(let reply): reply.kind
-            case .presence(let presence): presence
-            case .fanOut, .list, .subscribeAgain, .identity: message
-            }
-        return Mirror(reflecting: value).children.first?.label ?? "\(value)"
-    }
-
     /// The cost of an event. It leaves out what an idle cluster sends too, unless told otherwise.
     private mutating func cost(
         without idle: Set<String> = ["compare", "compared", "clockRequest", "clockReply"],
@@ -42,7 +31,7 @@ struct EventCostTests {
     ) rethrows -> Cost {
         (cluster.messages, cluster.logged, cluster.syncs) = ([], [:], 0)
         try event(&cluster)
-        let kinds = cluster.messages.map(Self.kind).filter { !idle.contains($0) }
+        let kinds = cluster.messages.map(\.kindName).filter { !idle.contains($0) }
         return Cost(
             messages: Dictionary(kinds.map { ($0, 1) }, uniquingKeysWith: +),
             records: cluster.logged.values.joined().count, syncs: cluster.syncs)
@@ -206,7 +195,7 @@ struct EventCostTests {
             for _ in 0..<1200 {
                 let before = cluster.messages.count
                 cluster.pass(.milliseconds(50))
-                if cluster.messages[before...].map(Self.kind).contains("compare") { busySteps += 1 }
+                if cluster.messages[before...].map(\.kindName).contains("compare") { busySteps += 1 }
             }
         }
         #expect(idle == Cost(messages: ["compare": 1200, "compared": 1200]))

@@ -1,6 +1,6 @@
 import RoostCore
 
-/// Bookkeeping for one node that it handles in one step, in this order: positions, receipts and deletion checks.
+/// Positions, receipts and deletion checks for one node. It handles them in one step, in the order of sending.
 public struct PeerList: Equatable, Sendable {
     /// The most messages in a list, so that no step takes long.
     public static let countMax: Int = 256

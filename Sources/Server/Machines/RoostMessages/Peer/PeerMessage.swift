@@ -24,4 +24,16 @@ public enum PeerMessage: Equatable, Sendable {
         guard case .request(let request) = self, case .receiptsKnown = request.kind else { return false }
         return true
     }
+
+    /// The name of its innermost case, such as `replicate`, for counts. Reflection is too slow for the message path.
+    public var kindName: String {
+        let value: Any =
+            switch self {
+            case .request(let request): request.kind
+            case .reply(let reply): reply.kind
+            case .presence(let presence): presence
+            case .fanOut, .list, .subscribeAgain, .identity: self
+            }
+        return Mirror(reflecting: value).children.first?.label ?? "\(value)"
+    }
 }

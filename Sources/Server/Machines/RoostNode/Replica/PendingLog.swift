@@ -76,8 +76,7 @@ package struct PendingLog: Sendable {
     /// Marks that the log refused. Their current values are logged after the next successful append.
     private var stalledMarks: OrderedSet<Mark> = []
     /// The marks of the list that is being handled.
-    private var gathered: [(record: ReplicaRecord, slot: Slot)] = []
-    private var isGathering: Bool = false
+    private var gathered: [(record: ReplicaRecord, slot: Slot)]?
     /// Receipts that some device has confirmed, where the log does not have the confirmation yet.
     private var unloggedReceipts = DenseTable<Mark, Void>()
     /// Appends with lower tokens may be in damaged bytes, although the log has not answered them yet.
@@ -150,19 +149,17 @@ package struct PendingLog: Sendable {
     package mutating func logMark(
         _ record: ReplicaRecord, slot: Slot, _ accounts: inout AccountTable, into actions: inout [ShardAction]
     ) {
-        guard !isGathering else { return gathered.append((record, slot)) }
+        guard gathered?.append((record, slot)) == nil else { return }
         guard stalledMarks.isEmpty else { return logMarks([(record, slot)], &accounts, into: &actions) }
         append([record.logRecord(slot: slot)], isDurable: false, for: .marks([record]), into: &actions)
     }
 
     /// Keeps marks until `logGathered`, in the same step. Nothing else may be logged meanwhile.
-    package mutating func gatherMarks() { isGathering = true }
+    package mutating func gatherMarks() { gathered = [] }
 
     /// Logs them all or none, because the machine learns of a refusal only after the step.
     package mutating func logGathered(_ accounts: inout AccountTable, into actions: inout [ShardAction]) {
-        isGathering = false
-        logMarks(gathered, &accounts, into: &actions)
-        gathered.removeAll(keepingCapacity: gathered.count <= PeerList.countMax)
+        logMarks(gathered.take() ?? [], &accounts, into: &actions)
     }
 
     /// Logs marks of one slot in portions.
@@ -179,8 +176,8 @@ package struct PendingLog: Sendable {
         _ marks: [(record: ReplicaRecord, slot: Slot)], _ accounts: inout AccountTable,
         into actions: inout [ShardAction]
     ) {
-        guard !marks.isEmpty, !isGathering else { return gathered += marks }
-        let marks = stalledMarks.isEmpty ? marks : takeStalledLosses(of: marks.map(\.record), &accounts) + marks
+        guard !marks.isEmpty, gathered?.append(contentsOf: marks) == nil else { return }
+        let marks = takeStalledLosses(of: marks.lazy.map(\.record), &accounts) + marks
         let records: [LogRecord] = marks.map { $0.record.logRecord(slot: $0.slot) }
         append(records, isDurable: false, for: .marks(marks.map(\.record)), into: &actions)
     }
@@ -208,7 +205,7 @@ package struct PendingLog: Sendable {
     /// together. When the watermark rises, messages above the loss are dropped. If only the watermark survived a
     /// restart, the lost messages would look stored.
     mutating func takeStalledLosses(
-        of records: [ReplicaRecord], _ accounts: inout AccountTable
+        of records: some Collection<ReplicaRecord>, _ accounts: inout AccountTable
     ) -> [(record: ReplicaRecord, slot: Slot)] {
         guard !stalledMarks.isEmpty else { return [] }
         let losses = stalledMarks.filter { mark in
