@@ -28,16 +28,20 @@ final class ConnectedNodes {
 
     private static let wall: WallTime = 1_700_000_000_000
 
-    static func record(nodes: Int) throws -> EpochRecord {
+    static func record(nodes: Int, islands: Int = 1) throws -> EpochRecord {
         let members = (1...nodes).map { number in
-            Member(
+            var member = Member(
                 id: UniqueID(high: 1, low: UInt64(number)), name: "n\(number)", zone: "z", address: "a:\(number)",
                 clientAddress: "c:\(number)")
+            member.island = number % islands
+            return member
         }
         return try EpochRecord.first(clusterID: UniqueID(high: 3, low: 3), members: members)
     }
 
-    static func ring(nodes: Int) throws -> RingTable { RingTable(try record(nodes: nodes)) }
+    static func ring(nodes: Int, islands: Int = 1) throws -> RingTable {
+        RingTable(try record(nodes: nodes, islands: islands))
+    }
 
     /// Starts the nodes. `idleClients` more people connect to the first one.
     init(nodes: Int, idleClients: Int = 0) throws {

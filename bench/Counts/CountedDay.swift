@@ -1,4 +1,5 @@
 import RoostCore
+import RoostRing
 
 /// The load of `./bench/compare --capacity`. Each person writes every ten seconds. Of a hundred messages, 80 go to one
 /// of 20 contacts, 15 to a group of ten and 5 to a group of a hundred.
@@ -13,8 +14,8 @@ final class CountedDay {
     private var contacts: [[Address]] = []
 
     /// The number of people is a multiple of 100.
-    init(nodes: Int, people total: Int) throws {
-        let crowd: Crowd = try Crowd(nodes: nodes, people: total)
+    init(ring: RingTable, people total: Int) throws {
+        let crowd: Crowd = try Crowd(ring: ring, people: total)
         self.crowd = crowd
         for size in [10, 100] { try crowd.createGroups(of: size) }
         for (index, person) in crowd.people.enumerated() {

@@ -6,7 +6,7 @@ enum CountedGroup {
     private static let size: Int = 1000
 
     static func run(nodes: Int) throws -> (work: [Work], messages: Int) {
-        let crowd: Crowd = try Crowd(nodes: nodes, people: size)
+        let crowd: Crowd = try Crowd(ring: ConnectedNodes.ring(nodes: nodes), people: size)
         try crowd.createGroups(of: size)
         crowd.people.forEach(crowd.connect)
         crowd.pass(seconds: 10)

@@ -1,6 +1,7 @@
 import RoostCore
 import RoostNode
 import RoostRegisters
+import RoostRing
 
 /// People who are connected to paced nodes in turn, and what they plan to do.
 final class Crowd {
@@ -15,11 +16,11 @@ final class Crowd {
     private var messages: Int = 0
     private var deliveries: Int = 0
 
-    init(nodes count: Int, people total: Int) throws {
+    init(ring: RingTable, people total: Int) throws {
         let accounts: [SeededAccount] = try (0..<total).map { try SeededAccount("person-\($0)") }
-        let nodes: PacedNodes = try PacedNodes(count: count, accounts: accounts)
+        let nodes: PacedNodes = try PacedNodes(ring: ring, accounts: accounts)
         self.nodes = nodes
-        people = accounts.enumerated().map { Person($1, at: $0 % count, of: nodes, seed: UInt64($0 + 1)) }
+        people = accounts.enumerated().map { Person($1, at: $0 % nodes.count, of: nodes, seed: UInt64($0 + 1)) }
         pass(seconds: 10)
     }
 

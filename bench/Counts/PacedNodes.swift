@@ -39,13 +39,12 @@ final class PacedNodes {
 
     private var wall: WallTime { PacedNodes.wallStart + .milliseconds(ticks) }
 
-    init(count: Int, accounts: [SeededAccount]) throws {
-        let ring: RingTable = try ConnectedNodes.ring(nodes: count)
+    init(ring: RingTable, accounts: [SeededAccount]) throws {
         machines = ring.members.map {
             ShardMachine(node: $0.id, nodeName: $0.name, shard: 0, random: SeededRandom(seed: $0.id.low))
         }
         places = Dictionary(uniqueKeysWithValues: zip(machines.map(\.node), 0...))
-        logs = Array(repeating: Log(), count: count)
+        logs = Array(repeating: Log(), count: machines.count)
         for account in accounts { try account.replay(into: &machines, of: ring) }
         for node in machines.indices {
             step(node) { machine, now, actions in

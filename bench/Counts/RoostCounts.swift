@@ -1,4 +1,5 @@
 import ArgumentParser
+import RoostRing
 import RoostServerCore
 
 /// Measures the cost of the hot path in counts, which are the same on a busy machine and on a quiet one.
@@ -30,6 +31,9 @@ struct RoostCounts: ParsableCommand {
     @Option(help: "The people on each node in a day: a multiple of 100.")
     var people: Int = 300
 
+    @Option(help: "Divide the ring of a day into islands of at least this many nodes.")
+    var islandSize: Int?
+
     @Argument(help: "Operations to run; all by default.")
     var names: [String] = []
 
@@ -57,7 +61,11 @@ struct RoostCounts: ParsableCommand {
     private func countWork() throws {
         guard (day + group).allSatisfy((1...200).contains), (100...5000).contains(people), people.isMultiple(of: 100)
         else { throw ValidationError("a cluster has 1 to 200 nodes, and --people is 100 to 5000 in steps of 100") }
-        for nodes in day { show(try CountedDay(nodes: nodes, people: nodes * people).run(), of: "day") }
+        guard islandSize ?? 3 >= 3 else { throw ValidationError("an island has at least 3 nodes") }
+        for nodes in day {
+            let ring: RingTable = try ConnectedNodes.ring(nodes: nodes, islands: max(1, nodes / (islandSize ?? nodes)))
+            show(try CountedDay(ring: ring, people: nodes * people).run(), of: "day")
+        }
         for nodes in group { show(try CountedGroup.run(nodes: nodes), of: "group") }
     }
 

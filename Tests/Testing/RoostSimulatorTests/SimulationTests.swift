@@ -25,6 +25,15 @@ struct SimulationTests {
         #expect(report.sent > 0)
     }
 
+    @Test(arguments: [1, 3, 4] as [UInt64])
+    func `a ring is divided into islands while members come, go and crash`(seed: UInt64) throws {
+        let options = try #require(SimulationOptions("nodes=7 spares=2 slots=16 ring-changes=12 crashes=3"))
+        var simulation = Simulation(seed: seed, options: options)
+        let report = simulation.run()
+        #expect(report.violations.isEmpty, "roost-sim --seed \(seed) --options '\(options)' --trace")
+        #expect(report.delivered == report.sent && report.sent > 0)
+    }
+
     @Test func `older states and clones of directories are refused, and all work gets done`() throws {
         let options = try #require(SimulationOptions("slots=16 crashes=3 disconnects=5 restores=4 clones=4"))
         var refused = 0

@@ -7,6 +7,7 @@ from operators.restoring.case import admin
 
 from .. import given_up
 from ..model import REGIONS, Region
+from ..sites import knows
 from ..step import Step
 
 FILE_DAYS = 30
@@ -113,8 +114,15 @@ class UnlinkRegion(Step):
         model.silent = None
 
 
+def grow(site, *names):
+    for _ in names:
+        site.add_node()
+    site.world.wait_for("the new nodes", lambda: len(admin(site.node, "status")) >= len(site.nodes))
+    site.operate("add", *names, "--yes")
+
+
 class Resize(Step):
-    """From one node to three, or back."""
+    """From one node to three, or back by way of two islands."""
 
     region: str
 
@@ -124,13 +132,13 @@ class Resize(Step):
     def perform(self, world):
         site = world.sites[self.region]
         if len(site.nodes) == 1:
-            site.add_node()
-            site.add_node()
-            world.wait_for("the new nodes", lambda: len(admin(site.node, "status")) >= 3)
-            site.operate("add", "n1", "n2", "--yes")
+            grow(site, "n1", "n2")
         else:
-            for name in "n2", "n1":
-                site.operate("remove", name, "--yes")
+            if knows(world.release, "rebalance", "islands") and admin(site.node, "upgrade")["clusterVersion"] >= 10:
+                grow(site, "n3", "n4", "n5")
+                site.operate("rebalance", "islands", 2, "--yes")
+            while len(site.nodes) > 1:
+                site.operate("remove", f"n{len(site.nodes) - 1}", "--yes")
                 site.nodes.pop().kill()
         world.wait_until_linked(world.serving())
 

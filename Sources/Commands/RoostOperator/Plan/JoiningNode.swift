@@ -18,7 +18,7 @@ extension RingVerb {
         switch self {
         case .add(let nodes): nodes
         case .replace(_, let new): [new]
-        case .remove, .forget, .acceptLoss, .pause, .resume, .limit, .abort: []
+        case .remove, .forget, .acceptLoss, .pause, .resume, .limit, .islands, .abort: []
         }
     }
 }

@@ -1,6 +1,6 @@
 /// The body of `POST /admin/v1/ring/plan` and of `POST /admin/v1/ring/change`.
 public struct RingChangeRequest: Codable, Equatable, Sendable {
-    /// `add`, `remove`, `replace`, `forget`, `pause`, `resume`, `limit`, `abort` or `accept-loss`.
+    /// `add`, `remove`, `replace`, `forget`, `pause`, `resume`, `limit`, `islands`, `abort` or `accept-loss`.
     public var verb: String
     /// The name of the node to change; several names are separated by commas.
     public var node: String?
@@ -8,6 +8,8 @@ public struct RingChangeRequest: Codable, Equatable, Sendable {
     public var with: String?
     /// The limit; 0 for none.
     public var bytesPerSecond: UInt64?
+    /// The number of islands.
+    public var count: Int?
 
     /// Creates the request for a change.
     public init(_ verb: RingVerb) {
@@ -20,6 +22,7 @@ public struct RingChangeRequest: Codable, Equatable, Sendable {
         case .pause: self.verb = "pause"
         case .resume: self.verb = "resume"
         case .limit(let bytes): (self.verb, bytesPerSecond) = ("limit", bytes)
+        case .islands(let count): (self.verb, self.count) = ("islands", count)
         case .abort: self.verb = "abort"
         }
     }

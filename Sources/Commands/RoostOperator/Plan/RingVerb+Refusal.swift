@@ -41,7 +41,7 @@ extension RingVerb {
         case .add(let nodes) where nodes.count == 1: nodes[0]
         case .remove(let node), .forget(let node), .replace(let node, _): node
         case .acceptLoss(let nodes): nodes.first ?? "NODE"
-        case .add, .pause, .resume, .limit, .abort: "NODE"
+        case .add, .pause, .resume, .limit, .islands, .abort: "NODE"
         }
     }
 }

@@ -16,13 +16,15 @@ public enum RingVerb: Equatable, Sendable {
     case resume
     /// Limit the bytes per second that each node receives; 0 for no limit.
     case limit(UInt64)
+    /// Divide the members into this many islands.
+    case islands(Int)
     /// Abort the move: joining nodes leave, leaving nodes stay.
     case abort
 
     /// Whether the change moves data.
     public var movesCopies: Bool {
         switch self {
-        case .add, .remove, .replace, .forget, .acceptLoss, .abort: true
+        case .add, .remove, .replace, .forget, .acceptLoss, .islands, .abort: true
         case .pause, .resume, .limit: false
         }
     }
@@ -39,6 +41,8 @@ public enum RingVerb: Equatable, Sendable {
         case .resume: "Resume the move"
         case .limit(0): "Remove the limit"
         case .limit(let bytes): "Limit what each node receives to \(ByteCount.rate(Double(bytes)))"
+        case .islands(1): "Join all islands"
+        case .islands(let count): "Divide the ring into \(count) islands"
         case .abort: "Abort the move"
         }
     }
@@ -60,6 +64,7 @@ public enum RingVerb: Equatable, Sendable {
         case .resume: "The move continues."
         case .limit(0): "The limit is removed."
         case .limit(let bytes): "Each node receives at most \(ByteCount.rate(Double(bytes)))."
+        case .islands: "Every node has its share. To see the islands: roost ring\(suffix)"
         case .abort: "The move is aborted: joining nodes have left, leaving nodes stay."
         }
     }

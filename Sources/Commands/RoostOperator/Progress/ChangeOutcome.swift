@@ -25,7 +25,7 @@ public enum ChangeOutcome: String, Encodable, Sendable {
         case .replace(let old, let new):
             guard progress.isAtRest else { return members.contains(new) ? nil : .calledOff }
             return members.contains(new) && (old == new || !members.contains(old)) ? .done : .calledOff
-        case .abort:
+        case .islands, .abort:
             return progress.isAtRest ? .done : nil
         case .pause, .resume, .limit:
             return .done

@@ -27,5 +27,8 @@ struct RingCommand: AsyncParsableCommand {
             ]
         }
         for line in TextTable(["NODE", "SLOTS", "SHARE", "FIRST SLOTS"], rows).lines { print(line) }
+        guard let islands = ring.islands else { return }
+        print("")
+        for names in islands { print("island: \(names.joined(separator: ", "))") }
     }
 }

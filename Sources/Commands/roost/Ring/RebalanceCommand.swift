@@ -9,7 +9,8 @@ struct RebalanceCommand: AsyncParsableCommand {
             Data moves when nodes are added, removed, replaced or forgotten. Any node shows the progress, no matter \
             where the change was started. Without a subcommand, this command watches until all data has moved.
             """,
-        subcommands: [Show.self, Limit.self, Pause.self, Resume.self, Abort.self], defaultSubcommand: Show.self)
+        subcommands: [Show.self, Limit.self, Pause.self, Resume.self, Abort.self, Divide.self],
+        defaultSubcommand: Show.self)
 
     /// `roost rebalance show`
     struct Show: AsyncParsableCommand {
@@ -105,6 +106,22 @@ struct RebalanceCommand: AsyncParsableCommand {
 
         func run() async throws {
             try await RingChanger(node: node, options: options).run(.abort)
+        }
+    }
+
+    /// `roost rebalance islands`
+    struct Divide: AsyncParsableCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            commandName: "islands", abstract: "Divide a large ring, so that each node shares slots with few others.",
+            discussion: "Nodes of different islands can then fail together. Aim at about nine nodes in each.")
+
+        @Argument(help: "The number of islands; 1 joins them again.")
+        var count: Int
+        @OptionGroup var node: NodeOption
+        @OptionGroup var options: ChangeOptions
+
+        func run() async throws {
+            try await RingChanger(node: node, options: options).run(.islands(count))
         }
     }
 }

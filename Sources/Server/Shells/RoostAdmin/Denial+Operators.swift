@@ -66,6 +66,14 @@ extension Denial {
                 Denial(
                     .conflict, "NOTHING_LOST",
                     "every slot keeps a majority of its owners without these nodes: forget them without --accept-loss")
+            case .tooManyIslands(let most):
+                Denial(
+                    .conflict, "TOO_MANY_ISLANDS",
+                    "each island needs three members, in as many zones as the ring's slots have: choose at most \(most)"
+                )
+            case .needsVersion(let version):
+                Denial(
+                    .conflict, "UNSUPPORTED_VERSION", "this needs cluster version \(version): see roost upgrade status")
             case .invalid(let error):
                 Denial(.conflict, "IMPOSSIBLE", "the new ring would be invalid: \(error)")
             }

@@ -52,11 +52,17 @@ package struct EpochChain: Sendable {
             for owner in entry.owners { shares[Int(owner)] += 1 }
         }
         guard steady else { return nil }
-        // The shares of two zones may have to differ; those within a zone must not.
-        for zone in Set(ring.members.map(\.zone)).sorted() {
-            let own = zip(ring.members, shares).filter { $0.0.zone == zone }.map(\.1)
-            guard let most = own.max(), let least = own.min(), most - least > 1 else { continue }
-            return "epoch \(ring.number): shares from \(least) to \(most) in zone \(zone)"
+        for island in ring.islands.groups {
+            let inside: [Bool] = ring.members.map(island.contains)
+            if let slot = ring.slots.firstIndex(where: { Set($0.owners.map { inside[Int($0)] }).count > 1 }) {
+                return "epoch \(ring.number): slot \(slot) is in two islands"
+            }
+            // The shares of two zones may have to differ; those within a zone must not.
+            for zone in Set(island.map(\.zone)).sorted() {
+                let own = shares.indices.filter { inside[$0] && ring.members[$0].zone == zone }.map { shares[$0] }
+                guard let most = own.max(), let least = own.min(), most - least > 1 else { continue }
+                return "epoch \(ring.number): shares from \(least) to \(most) in zone \(zone)"
+            }
         }
         return nil
     }

@@ -48,6 +48,7 @@ final class Operators: Planner {
         case 0...2: change = spare.map { .add($0.member) }
         case 3, 4: change = staying.count > 1 ? leaver.map { .remove($0) } : nil
         case 5: change = spare.flatMap { spare in leaver.map { .replace($0, with: spare.member) } }
+        case 6...7 where staying.count >= 6 && random.below(2) == 0: change = .islands(1 + random.below(2))
         case 6: change = .abort
         default: change = ring.handoff.isPaused ? .resume : .pause
         }

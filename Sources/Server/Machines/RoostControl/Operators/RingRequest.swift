@@ -24,6 +24,8 @@ public enum RingRequest: Equatable, Sendable {
     case resume
     /// Limit how many bytes per second each node receives; 0 for no limit.
     case limit(bytesPerSecond: UInt64)
+    /// Divide the members into this many islands.
+    case islands(Int)
     /// Cancel the current change: joining nodes go, and leaving nodes stay.
     case abort
     /// Raise the cluster's version.
@@ -96,6 +98,7 @@ extension ControlMachine {
         case .pause: return .pause
         case .resume: return .resume
         case .limit(let bytesPerSecond): return .limit(bytesPerSecond: bytesPerSecond)
+        case .islands(let count): return .islands(count)
         case .abort: return .abort
         case .raiseVersion(let version): return try raise(record, to: version)
         case .restore(let old, let new): return .restore(from: old, to: new)

@@ -17,7 +17,7 @@ extension EpochRecord {
             try draft.leave(node)
         case .replace(let old, let member):
             draft.freeName(of: old, for: member)
-            try draft.join(member)
+            try draft.join(member, inPlaceOf: old)
             try draft.leave(old)
         case .pause, .resume:
             let isPaused = change == .pause
@@ -26,6 +26,8 @@ extension EpochRecord {
         case .limit(let bytesPerSecond):
             guard draft.handoff.bytesPerSecondMax != bytesPerSecond else { throw .nothingToChange }
             draft.handoff.bytesPerSecondMax = bytesPerSecond
+        case .islands(let count):
+            try draft.divide(into: count)
         case .abort:
             try draft.abort()
         case .acceptLoss(let lost, let time):
@@ -58,7 +60,7 @@ extension RingChange {
     /// Whether the change affects which replicas still have to move.
     fileprivate var movesReplicas: Bool {
         switch self {
-        case .add, .addAll, .keep, .remove, .replace, .abort, .acceptLoss: true
+        case .add, .addAll, .keep, .remove, .replace, .islands, .abort, .acceptLoss: true
         case .pause, .resume, .limit, .rewind, .raiseVersion, .restore, .regions: false
         }
     }

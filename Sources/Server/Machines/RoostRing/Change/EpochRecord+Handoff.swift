@@ -88,9 +88,10 @@ extension EpochRecord {
             let counts: [Int] = draft.slots.map(\.owners.count)
             order = order.filter { counts[$0] == 2 } + order.filter { counts[$0] != 2 }
         }
+        let zones: [NodeID: String] = Dictionary(uniqueKeysWithValues: draft.members.map { ($0.id, $0.zone) })
         for slot in order where room > 0 {
             guard draft.slots[slot].next.isEmpty,
-                let next = EpochRecord.step(from: draft.slots[slot].owners, to: target[slot], canReceive)
+                let next = EpochRecord.step(from: draft.slots[slot].owners, to: target[slot], zones, canReceive)
             else { continue }
             draft.slots[slot].next = next
             draft.slots[slot].version = draft.slots[slot].version.next
@@ -102,14 +103,15 @@ extension EpochRecord {
 
     /// The owners after one member is added, removed or replaced; `nil` when no such step is possible now.
     private static func step(
-        from owners: [NodeID], to goal: [NodeID], _ canReceive: (NodeID) -> Bool
+        from owners: [NodeID], to goal: [NodeID], _ zones: [NodeID: String], _ canReceive: (NodeID) -> Bool
     ) -> [NodeID]? {
         let coming = goal.filter { !owners.contains($0) }
         let going = owners.filter { !goal.contains($0) }
         guard !coming.isEmpty else { return going.first.map { gone in owners.filter { $0 != gone } } }
         guard let come = coming.first(where: canReceive) else { return nil }
         if owners.count < goal.count { return owners + [come] }
-        guard let gone = going.first else { return nil }
+        // So the owners stay in different zones between the steps.
+        guard let gone = going.first(where: { zones[$0] == zones[come] }) ?? going.first else { return nil }
         return owners.map { $0 == gone ? come : $0 }
     }
 }

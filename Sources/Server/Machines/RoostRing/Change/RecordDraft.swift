@@ -55,12 +55,27 @@ struct RecordDraft {
 
     // MARK: Members
 
-    mutating func join(_ member: Member) throws(RingChangeError) {
+    mutating func join(_ member: Member, inPlaceOf old: NodeID? = nil) throws(RingChangeError) {
         if members.contains(where: { $0.id == member.id }) { return try stay(member.id) }
         guard !members.contains(where: { $0.name == member.name }) else { throw .nameTaken(member.name) }
         var member = member
         member.standing = .joining
+        member.island = members.first { $0.id == old }?.island ?? Islands.island(for: member, among: members)
         members.append(member)
+    }
+
+    mutating func divide(into count: Int) throws(RingChangeError) {
+        guard clusterVersion >= EpochRecord.islandsVersion else { throw .needsVersion(EpochRecord.islandsVersion) }
+        func isPossible(_ count: Int) -> Bool {
+            Islands(of: Islands.divide(members, into: count).filter { $0.standing != .leaving }).groups.count == count
+        }
+        let counts: ClosedRange<Int> = 1...max(1, members.count / Owners.countMax)
+        guard counts.contains(count), isPossible(count) else {
+            throw .tooManyIslands(most: counts.prefix(while: isPossible).count)
+        }
+        let divided: [Member] = Islands.divide(members, into: count)
+        guard divided != members else { throw .nothingToChange }
+        members = divided
     }
 
     /// Renames a member whose successor has its name, because names in a record are distinct.
@@ -73,6 +88,7 @@ struct RecordDraft {
         members[place] = Member(
             id: old.id, name: "\(old.name.prefix(UserName.lengthMax - suffix.count))\(suffix)", zone: old.zone,
             address: old.address, clientAddress: old.clientAddress, weight: old.weight, standing: old.standing)
+        members[place].island = old.island
     }
 
     mutating func stay(_ node: NodeID) throws(RingChangeError) {

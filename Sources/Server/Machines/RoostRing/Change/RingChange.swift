@@ -19,6 +19,8 @@ public enum RingChange: Equatable, Sendable {
     case resume
     /// Limits how many bytes per second a node receives as copies from other nodes; 0 for no limit.
     case limit(bytesPerSecond: UInt64)
+    /// Divides the members into this many ``Islands``.
+    case islands(Int)
     /// Aborts the last change: joining members leave again, and leaving members stay.
     case abort
     /// Gives up the disks of these members for good. Slots that lost a majority of their owners continue with the
@@ -45,8 +47,8 @@ extension RingChange {
         switch self {
         case .add(let member), .replace(_, with: let member): [member.id]
         case .addAll(let members, _): members.map(\.id)
-        case .keep, .remove, .pause, .resume, .limit, .abort, .acceptLoss, .rewind, .raiseVersion, .restore,
-            .regions:
+        case .keep, .remove, .pause, .resume, .limit, .islands, .abort, .acceptLoss, .rewind, .raiseVersion,
+            .restore, .regions:
             []
         }
     }
@@ -77,6 +79,10 @@ public enum RingChangeError: Error, Equatable, Sendable {
     case restoredMeanwhile
     /// The list of regions does not continue the ring's.
     case regionsDiffer
+    /// The members that stay are enough for only this many islands.
+    case tooManyIslands(most: Int)
+    /// The change needs this cluster version.
+    case needsVersion(ClusterVersion)
     /// The resulting record would break a rule.
     case invalid(RingError)
 }

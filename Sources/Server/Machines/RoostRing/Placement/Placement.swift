@@ -14,10 +14,18 @@ import RoostCore
 /// 5. The same members and table give the same result, in whatever order the members are listed.
 /// 6. Members share slots with many others: when one fails, its load spreads over many nodes and not over two
 ///    neighbours.
+///
+/// If the members form ``Islands``, each island gets its part of the slots, and requirements 3, 4 and 6 hold within it.
 public enum Placement {
     /// The number of replicas of every slot: three, or the number of members if there are fewer.
     public static func replicaCount(members: Int) -> Int {
         min(Owners.countMax, members)
+    }
+
+    /// The most owners of one slot in one zone.
+    static func ownersPerZone(of members: [Member]) -> Int {
+        let zones: Int = max(1, Set(members.map(\.zone)).count)
+        return (replicaCount(members: members.count) + zones - 1) / zones
     }
 
     /// Computes the owners of every slot.
@@ -36,9 +44,14 @@ public enum Placement {
     /// - Returns: the owners of each slot, in slot order. A remaining owner keeps its position.
     public static func owners(members: [Member], previous: [[NodeID]]) -> [[NodeID]] {
         precondition(!members.isEmpty, "a ring without members")
-        var plan = PlacementPlan(members: members.sorted { $0.id < $1.id }, previous: previous)
-        plan.fill()
-        plan.balance()
-        return plan.slots.map { owners in owners.map { plan.members[$0].id } }
+        let islands: Islands = Islands(of: members)
+        var table: [[NodeID]] = previous
+        for (group, slots) in zip(islands.groups, islands.slots(after: previous)) where !slots.isEmpty {
+            var plan = PlacementPlan(members: group.sorted { $0.id < $1.id }, previous: slots.map { previous[$0] })
+            plan.fill()
+            plan.balance()
+            for (slot, owners) in zip(slots, plan.slots) { table[slot] = owners.map { plan.members[$0].id } }
+        }
+        return table
     }
 }

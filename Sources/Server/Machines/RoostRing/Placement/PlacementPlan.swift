@@ -26,7 +26,7 @@ struct PlacementPlan {
         for (place, name) in names.enumerated() { zonePlaces[name] = place }
         zones = members.map { zonePlaces[$0.zone, default: 0] }
         replicas = Placement.replicaCount(members: members.count)
-        perZone = (replicas + names.count - 1) / names.count
+        perZone = Placement.ownersPerZone(of: members)
 
         var places: [NodeID: Int] = [:]
         for (place, member) in members.enumerated() { places[member.id] = place }

@@ -23,4 +23,7 @@ extension EpochRecord {
 
     /// From this version on, a group can keep a backlog for members in a region that is cut off.
     public static let backlogVersion: ClusterVersion = 10
+
+    /// From this version on, the members can form ``Islands``.
+    public static let islandsVersion: ClusterVersion = 10
 }

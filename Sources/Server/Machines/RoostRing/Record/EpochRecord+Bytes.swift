@@ -4,6 +4,8 @@ import RoostCore
 extension EpochRecord {
     /// The longest encoding that is accepted: a thousand members with the longest names and addresses.
     public static let bytesMax = 2 * 1024 * 1024
+    /// Starts the members' islands, if there are several. Regions and a restoration begin with other bytes.
+    private static let islandsMark: UInt8 = 0x81
 
     /// Encodes the record, in about 6.5 bytes a slot for three members. Equal records have equal bytes.
     public func encode() -> [UInt8] {
@@ -43,6 +45,10 @@ extension EpochRecord {
         for (slot, entry) in losses {
             writer.writeCount(slot)
             writer.writeNumber(entry.lossVersion)
+        }
+        if hasIslands {
+            writer.write(EpochRecord.islandsMark)
+            for member in members { writer.writeCount(member.island) }
         }
         if !regions.isEmpty {
             writer.write([Region].mark)
@@ -109,6 +115,10 @@ extension EpochRecord {
         for _ in 0..<(try reader.readCount(limit: slotCount.value)) {
             let slot = try reader.readCount(limit: slotCount.value - 1)
             slots[slot].lossVersion = try reader.readNumber()
+        }
+        if header.clusterVersion >= islandsVersion, bytes.suffix(reader.left).first == islandsMark {
+            _ = try reader.readByte()
+            for place in members.indices { members[place].island = try reader.readCount(limit: Limits.membersMax) }
         }
         var regions: [Region] = []
         if header.clusterVersion >= regionsVersion, bytes.suffix(reader.left).first == [Region].mark {

@@ -36,6 +36,11 @@ public struct EpochRecord: Equatable, Sendable {
         return count
     }
 
+    /// The islands of the members that stay.
+    public var islands: Islands { Islands(of: members.filter { $0.standing != .leaving }) }
+
+    var hasIslands: Bool { members.contains { $0.island > 0 } }
+
     /// The version of a slot; `nil` if the ring has no such slot.
     public func version(of slot: Slot) -> SlotVersion? {
         Int(slot.index) < slots.count ? slots[Int(slot.index)].version : nil

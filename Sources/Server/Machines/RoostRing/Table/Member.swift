@@ -16,6 +16,8 @@ public struct Member: Equatable, Sendable {
     public let weight: UInt32
     /// Whether the node is joining, a full member or leaving.
     public var standing: Standing
+    /// The number of its island, from 0. A ring that was never divided is one island.
+    public var island: Int = 0
 
     /// Whether a member is joining, full or leaving.
     public enum Standing: UInt8, Equatable, Sendable, CaseIterable {

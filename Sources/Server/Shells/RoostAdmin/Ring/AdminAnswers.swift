@@ -111,6 +111,8 @@ public struct RingAnswer: Codable, Equatable, Sendable {
     public var voters: [String]
     /// The names of the owners of each slot, in the order of the slots.
     public var slots: [[String]]
+    /// The names of the members of each island; `nil` if there is only one.
+    public var islands: [[String]]?
 
     init(_ record: EpochRecord) {
         cluster = record.clusterID.description
@@ -119,6 +121,8 @@ public struct RingAnswer: Codable, Equatable, Sendable {
         members = record.members.map(\.name)
         voters = record.voters.map { voter in record.members.first { $0.id == voter }?.name ?? voter.description }
         slots = record.slots.map { entry in entry.owners.map { record.members[Int($0)].name } }
+        let groups: [[String]] = record.islands.groups.map { $0.map(\.name).sorted() }
+        islands = groups.count > 1 ? groups : nil
     }
 }
 

@@ -5,7 +5,7 @@ import RoostTransport
 
 /// The body of `POST /admin/v1/ring/plan` and `POST /admin/v1/ring/change`.
 struct RingChangeBody: Decodable {
-    /// `add`, `remove`, `replace`, `forget`, `accept-loss`, `pause`, `resume`, `limit` or `abort`.
+    /// `add`, `remove`, `replace`, `forget`, `accept-loss`, `pause`, `resume`, `limit`, `islands` or `abort`.
     var verb: String
     /// The name of the node to change; for `add` and `accept-loss`, several names separated by commas.
     var node: String?
@@ -13,6 +13,8 @@ struct RingChangeBody: Decodable {
     var with: String?
     /// The limit; 0 for none.
     var bytesPerSecond: UInt64?
+    /// The number of islands.
+    var count: Int?
 
     /// The requested change.
     func request() throws(Denial) -> RingRequest {
@@ -29,6 +31,9 @@ struct RingChangeBody: Decodable {
         case "limit":
             guard let bytesPerSecond else { throw .badAdminRequest("limit needs bytesPerSecond") }
             return .limit(bytesPerSecond: bytesPerSecond)
+        case "islands":
+            guard let count, count > 0 else { throw .badAdminRequest("islands needs a count of 1 or more") }
+            return .islands(count)
         case "abort": return .abort
         default: throw .badAdminRequest("unknown verb '\(verb.prefix(32))'")
         }
