@@ -46,6 +46,8 @@ public struct Simulation: Planner {
         public var loads: Int
         /// How often an account has left a node's memory.
         public var evictions: Int
+        /// Whether the first region's ring has ever had islands.
+        public var wasDivided: Bool
         /// How often a user has moved to another region.
         public var moves: Int
         /// The clients that completed drains have sent away.
@@ -208,8 +210,9 @@ public struct Simulation: Planner {
             injuries: record.injuries, lossReports: losses.reportCount,
             refused: record.refused, presenceMessages: record.presenceMessages,
             loads: nodes.reduce(record.loads) { $0 + $1.shard.counts.loads },
-            evictions: nodes.reduce(record.evictions) { $0 + $1.shard.counts.evictions }, moves: nodes.homes.moves,
-            drained: record.drained, violations: violations)
+            evictions: nodes.reduce(record.evictions) { $0 + $1.shard.counts.evictions },
+            wasDivided: nodes.epochs[0].wasDivided, moves: nodes.homes.moves, drained: record.drained,
+            violations: violations)
     }
 
     /// Handles all events until `end`, or until a rule is violated.

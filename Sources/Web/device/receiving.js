@@ -218,7 +218,12 @@ export async function apply(state, { place, device, kind, to }, content, message
     }
     if (content.type === "verified" && isOwn) takeVerified(state, content.people);
     if (content.type === "lost identities" && isOwn) takeLostIdentities(state, content.people);
-    if (content.type === "blocks" && isOwn) learnBlocks(state, content.blocks);
+    if (content.type === "blocks" && isOwn) {
+        learnBlocks(state, content.blocks);
+        const awaitedDevices = state.self.awaitedDevices
+            ?.filter((one) => one.device !== `${device}` || one.sinceMs > place.atMs);
+        state.changeSelf({ awaitedDevices });
+    }
     if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);
     const repaired = content.type === "resent" && (isOwn || writer.user !== state.user)
         && takeResent(state, writer.user, content);

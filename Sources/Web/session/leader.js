@@ -13,7 +13,7 @@ import { ReaderCheck } from "./readers.js";
 
 /** How often to look for messages whose time is over. */
 const endingPauseMs = 2000;
-/** How often to repeat a question about an account that got no answer. */
+/** How often to repeat a question about an account or the logins that got no answer. */
 const askingPauseMs = 30_000;
 
 /**
@@ -51,12 +51,15 @@ export async function lead({ account, database, api, node, share, term, socket }
     let restores;
     /** @type {Promise<any> | undefined} */
     let logins;
+    let hasSearchFailed = false;
     const loadRestores = async () => (restores ??= await load("./restores.js").catch(fail));
     const searchOrphans = () => {
         if (!device.state.self.doubtedMs || device.state.link.drainedAtMs === undefined) return;
         logins ??= api.get("devices").catch(() => (logins = undefined));
-        void Promise.all([logins, loadRestores()]).then(([answer]) =>
-            answer && connection.do(({ state }) => restores?.markOrphans(state, database, answer.devices)));
+        void Promise.all([logins, loadRestores()]).then(([answer, code]) => {
+            hasSearchFailed = !answer || !code;
+            if (answer && code) connection.do(({ state }) => code.markOrphans(state, database, answer.devices));
+        });
     };
     const connection = new Connection({
         device, api, node, socket,
@@ -86,7 +89,8 @@ export async function lead({ account, database, api, node, share, term, socket }
             if (action.type === "drained" || (action.type === "trust" && action.trust.repairs)) {
                 repairs = repairs.then(() => commands.repairGroups()).catch(fail);
             }
-            if (["drained", "trust", "doubted"].includes(action.type)) searchOrphans();
+            if (action.type === "doubted") return searchOrphans();
+            if (action.type === "drained" || action.type === "trust") searchOrphans();
             if (action.type === "reconnect") database.isReplaced().then((is) => is && term.end(), () => {});
             if (action.type !== "stop") return share(action);
             // A leader that has slept through its replacement is refused by the database and by the node.
@@ -165,7 +169,10 @@ export async function lead({ account, database, api, node, share, term, socket }
     connection.open();
     database.change(({ marks }) => marks.doubtUnchecked()).then(report)
         .then(async () => readers.note(await database.chats())).catch(fail);
-    const asking = setInterval(() => device.session.isOnline && readers.ask(), askingPauseMs);
+    const asking = setInterval(() => {
+        if (device.session.isOnline) void readers.ask();
+        if (hasSearchFailed) searchOrphans();
+    }, askingPauseMs);
     const ending = setInterval(() => database.removeEnded(Date.now()).then(report, fail), endingPauseMs);
     return {
         take(command) {

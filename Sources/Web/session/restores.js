@@ -1,4 +1,4 @@
-import { tellBlocks } from "../device/blocks.js";
+import { listBlocks } from "../device/blocks.js";
 import { copyLifetimeMs, droppedBeforeMs, formerMembers } from "../device/copies.js";
 import { write } from "../device/drafts.js";
 import { endSessions } from "../device/own-keys.js";
@@ -68,12 +68,17 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
     const { copies, hasLost } = choose(state, past, fromMs);
     sendAgain(device, copies);
     announce(state, copies, endMs);
-    tellBlocks(state);
+    const others = state.isListed ? state.readers(state.user) : [];
+    // The list also shows them that this device is back.
+    if (others.length > 0) write(state, state.user, listBlocks(state)[0] ?? { type: "blocks", blocks: [] });
     const hasMarked = mark(state, past, new Set(copies.map(({ id }) => id)));
     const oldestMs = (isGuess ? [...own.values()] : []).filter((one) => one.id !== undefined && hasOneTick(one))
         .reduce((first, { atMs }) => Math.min(first, atMs), fromMs);
     if (hasLost || hasMarked || oldestMs < fromMs || (isOwn && (isRewind || changedAtMs >= fromMs))) {
         state.changeSelf({ isRestoreNew: true, lostSinceMs: Math.min(oldestMs, backupAtMs || Infinity) });
+    } else {
+        const added = others.map(({ device }) => ({ device: `${device}`, sinceMs: fromMs }));
+        state.changeSelf({ awaitedDevices: [...(state.self.awaitedDevices ?? []), ...added].slice(-knownMax) });
     }
 }
 
@@ -93,6 +98,7 @@ export async function markOrphans(state, database, logins) {
     const orphansMarkedFor = `${times.at(-1)} ${listed}`;
     if (!state.isListed || state.link.drainedAtMs === undefined) return;
     if (orphansMarkedFor === state.self.orphansMarkedFor) return;
+    giveUpAwaited(state, listed);
     /** @type {Map<string, string>} */
     const chats = new Map();
     for (const message of (await readHistory(database, state.user)).own.values()) {
@@ -112,6 +118,20 @@ export async function markOrphans(state, database, logins) {
         if (isUnknown || hasFurtherDevices(state, chat)) state.updates.push({ type: "notSentAgain", id: noId, chat });
     }
     state.changeSelf({ orphansMarkedFor, judgedOrphans: [...chats.keys()] });
+}
+
+/**
+ * Gives the general notice if a device is gone that has not connected since a restore. Only it knew what it wrote.
+ *
+ * @param {State} state
+ * @param {string[]} listed
+ */
+function giveUpAwaited(state, listed) {
+    const { awaitedDevices = [] } = state.self;
+    const gone = awaitedDevices.find(({ device }) => !listed.includes(device));
+    if (!gone) return;
+    const left = awaitedDevices.filter(({ device }) => listed.includes(device));
+    state.changeSelf({ isRestoreNew: true, lostSinceMs: gone.sinceMs, awaitedDevices: left });
 }
 
 /** @param {State} state @param {string} user */

@@ -122,6 +122,23 @@ import Testing
         #expect(isDue == isLost && hasLine == isLost)
     }
 
+    @Test func `the first format of awaited devices is read`() throws {
+        struct Entry: Codable {
+            let device: String
+            let sinceMs: Int64
+        }
+        let test: TestHistory = try TestHistory()
+        let path: URL = URL(filePath: #filePath).appending(path: "../../../released/records/awaited-devices")
+        let sample: [Entry] = try JSONDecoder().decode([Entry].self, from: Data(contentsOf: path.standardized))
+        try test.run { try $0.setValue(sample, named: "awaitedDevices") }
+        var counts: [Int] = []
+        for listed: [DeviceID] in [[7], [], []] {
+            try test.run { try AwaitedDevices($0).follow(listed: listed) }
+            counts.append(test.events.count)
+        }
+        #expect(counts == [0, 1, 1])
+    }
+
     @Test(arguments: [false, true])
     func `a message that has had its line, or is from before the linking, causes none`(isOlder: Bool) throws {
         struct Judged: Codable {

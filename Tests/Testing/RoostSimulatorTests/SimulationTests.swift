@@ -25,13 +25,17 @@ struct SimulationTests {
         #expect(report.sent > 0)
     }
 
-    @Test(arguments: [1, 3, 4] as [UInt64])
-    func `a ring is divided into islands while members come, go and crash`(seed: UInt64) throws {
+    @Test func `a ring is divided into islands while members come, go and crash`() throws {
         let options = try #require(SimulationOptions("nodes=7 spares=2 slots=16 ring-changes=12 crashes=3"))
-        var simulation = Simulation(seed: seed, options: options)
-        let report = simulation.run()
-        #expect(report.violations.isEmpty, "roost-sim --seed \(seed) --options '\(options)' --trace")
-        #expect(report.delivered == report.sent && report.sent > 0)
+        var divided = 0
+        for seed: UInt64 in 1...6 {
+            var simulation = Simulation(seed: seed, options: options)
+            let report = simulation.run()
+            #expect(report.violations.isEmpty, "roost-sim --seed \(seed) --options '\(options)' --trace")
+            #expect(report.delivered == report.sent && report.sent > 0)
+            if report.wasDivided { divided += 1 }
+        }
+        #expect(divided > 0)
     }
 
     @Test func `older states and clones of directories are refused, and all work gets done`() throws {

@@ -5,6 +5,7 @@ The variable TESTED_READER can name an earlier release for his laptop in the las
 
 import os
 import re
+import subprocess
 
 import pytest
 
@@ -95,8 +96,7 @@ def test_the_message_of_a_removed_device_is_marked(service, is_removed_first):
     ada.leave()
     save(service)
     write(laptop, "ada", "Orphan", bob)
-    laptop.enter("/devices")
-    device = laptop.see(r"(\d+): .*this device")[1]
+    device = device_of(laptop)
     laptop.leave()
     if is_removed_first:
         bob.enter(f"/remove-device {device}", PASSWORD)
@@ -108,6 +108,48 @@ def test_the_message_of_a_removed_device_is_marked(service, is_removed_first):
         assert "may have lost" not in "".join(bob.history("ada"))
         bob.enter(f"/remove-device {device}", PASSWORD)
     bob.has("ada", "Orphan", "may have lost it")
+
+
+def device_of(terminal):
+    terminal.enter("/devices")
+    return terminal.see(r"(\d+): .*this device")[1]
+
+
+@pytest.mark.parametrize("returns", [False, True])
+def test_a_device_that_was_away_is_told_unless_the_author_returns(service, returns):
+    ada, bob, laptop = meet(service)
+    for terminal in ada, bob:
+        terminal.leave()
+    save(service)
+    write(laptop, "ada", "Unknown")
+    device = device_of(laptop)
+    laptop.leave()
+    restore(service)
+    bob = Terminal(service, "bob")
+    write(bob, "bob", "Back")
+    if returns:
+        write(Terminal(service, "bob-laptop"), "bob", "Returned", bob)
+    assert "was restored from" not in bob.printed()
+    bob.enter(f"/remove-device {device}", PASSWORD)
+    write(bob, "bob", "Removed")
+    assert bob.printed().count("was restored from") == (not returns)
+
+
+def test_a_script_hears_of_the_lost_message_of_another_device(service):
+    ada, bob, laptop = meet(service)
+    ada.leave()
+    save(service)
+    write(laptop, "ada", "Orphan", bob)
+    bob.enter(f"/remove-device {device_of(laptop)}", PASSWORD)
+    bob.leave()
+    restore(service)
+    output = service.folder / "events"
+    command = service.command("listen", "--json", device="bob")
+    with output.open("wb") as file:
+        listener = service.enter_context(subprocess.Popen(command, stdout=file))
+    service.callback(listener.kill)
+    event = bob.wait_for("the event", lambda: re.search('.*"notDelivered".*', output.read_text()), 0.1)[0]
+    assert '"Orphan"' in event and '"restored"' in event
 
 
 def test_the_message_of_a_device_from_the_lost_time_is_marked(service):

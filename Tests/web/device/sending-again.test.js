@@ -332,3 +332,12 @@ scenario("sending again: a late own message of a lost time makes the search for 
     await rest(laptop);
     same(await searchAfter(bob, alice.name, Infinity), [false, false]);
 });
+
+scenario("sending again: a device that has followed a restore is no longer awaited", async () => {
+    const [alice] = await signUp("alice");
+    const laptop = await link(alice);
+    await restore(alice);
+    same(alice.device.state.self.awaitedDevices?.map(({ device }) => device), [laptop.account.device]);
+    await restore(laptop);
+    await until("the laptop is heard of", () => alice.device.state.self.awaitedDevices?.length === 0);
+});

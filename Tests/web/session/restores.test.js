@@ -22,7 +22,7 @@ async function newState() {
 
 /** @param {State} state @param {string} user @param {bigint[]} devices */
 const list = (state, user, ...devices) => state.contacts.set(
-    user, /** @type {any} */ ({ user, chain: { devices: new Map(devices.map((device) => [device, {}])) } }));
+    user, /** @type {any} */ ({ user, sessions: new Map(), chain: { devices: new Map(devices.map((id) => [id, {}])) } }));
 
 /** @param {object[]} entries @returns {any} */
 const history = (entries = []) => ({ async *everyEntry() { yield* entries; }, chats: async () => [] });
@@ -70,6 +70,17 @@ test("restores: two ticks of a removed device cause one line if there is a furth
     same(takeLines(state), []);
     await markOrphans(state, history(entries), logins);
     same(takeLines(state), ["~loggedOut"]);
+});
+
+test("restores: the notice appears when a device is gone that has not connected since", async () => {
+    const state = await newState();
+    list(state, "alice", 1n, 7n);
+    await restore(state);
+    same(state.self.awaitedDevices, await load("../released/records/awaited-devices"));
+    await markOrphans(state, history([]), [{ device: "1" }, { device: "7" }]);
+    same(state.self.isRestoreNew, undefined);
+    await markOrphans(state, history([]), [{ device: "1" }]);
+    same([state.self.isRestoreNew, state.self.lostSinceMs, state.self.awaitedDevices], [true, 1000, []]);
 });
 
 test("restores: a change of the lost time without a seed causes a line", async () => {

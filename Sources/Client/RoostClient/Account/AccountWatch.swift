@@ -86,9 +86,9 @@ struct AccountWatch {
         try change(of: client) { $0.take(endedCode: code) }
     }
 
-    /// Does nothing until this connection has the logins. They come behind the waiting receipts.
+    /// Does nothing until this connection has the logins, and the keys for its backlog.
     static func markOrphans(in history: History, of client: isolated RoostClient) throws {
-        guard let logins = client.network.watch.logins else { return }
+        guard case .online = client.connection, let logins = client.network.watch.logins else { return }
         try Restores(history).markOrphans(client.machine, logins: logins)
     }
 

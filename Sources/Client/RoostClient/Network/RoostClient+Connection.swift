@@ -89,6 +89,7 @@ extension RoostClient {
             case .nodes(let listed): backgroundStep { try network.learn(listed, in: $0.history) }
             case .drained:
                 if case .catchingUp(let node) = connection { connection = .online(node: node) }
+                backgroundStep { try AccountWatch.markOrphans(in: $0.history, of: self) }
                 catchUp()
             case .presence(let user, let state):
                 if !user.isGroup { emit(.presence(user: user.text, Presence(state))) }

@@ -74,6 +74,7 @@ package struct Restores {
         // Nodes of release 0.7 name only the own home.
         let named: [Known] = welcome.lostTimes.isEmpty ? [own] : welcome.lostTimes.map(Known.init)
         machine?.blockedTimes = try PastBlocks(history).times()
+        let earlier: [ClosedRange<Int64>] = try doubted
         var hasLost: Bool = try sendAgain(after: named, &machine)
         if own.end > 0, try lostTime?.upperBound != own.end {
             try history.setValue(own.start...own.end, named: Restores.ownName)
@@ -87,7 +88,14 @@ package struct Restores {
             hasLost = hasLost || own.isRewind || changedAt >= since
             if !hasLost { history.emit(.notice(.databaseRestored)) }
         }
-        if hasLost { try history.tell(.databaseRestored) }
+        if hasLost { return try history.tell(.databaseRestored) }
+        guard let start = try doubted.filter({ !earlier.contains($0) }).map(\.lowerBound).min() else { return }
+        try AwaitedDevices(history).add(Restores.otherDevices(machine), since: start)
+    }
+
+    private static func otherDevices(_ machine: DeviceMachine?) -> [DeviceID] {
+        guard let session = machine?.encryption, session.isListed else { return [] }
+        return session.keys.ownChain.readers.map(\.id).filter { $0 != session.keys.own.device }
     }
 
     /// Call it when the account's devices have changed, and when a message of a lost time has come.
@@ -96,6 +104,7 @@ package struct Restores {
         guard let session = machine?.encryption, session.isListed else { return }
         let times: [ClosedRange<Int64>] = try doubted
         let listed: [DeviceID] = session.keys.ownChain.devices.map(\.id).filter { logins.contains("\($0)") }
+        try AwaitedDevices(history).follow(listed: listed)
         for time in times { try Resends(history).markOrphans(within: time, listed: listed) }
         // This device may never have fetched the reader's chain.
         try Resends(history).warnOfOrphans(
@@ -130,7 +139,7 @@ package struct Restores {
         let new: [Known] = try named.prefix(Restores.knownMax).filter { !ends.contains($0.end) }.map(judged)
         guard !new.isEmpty else { return false }
         try history.setValue(Array((known + new).suffix(Restores.knownMax)), named: Restores.knownName)
-        try PastBlocks(history).tellOwnDevices()
+        try PastBlocks(history).tellOwnDevices(evenIfEmpty: !Restores.otherDevices(machine).isEmpty)
         var hasLost: Bool = false
         for time in new {
             guard let doubted = time.doubted else { continue }

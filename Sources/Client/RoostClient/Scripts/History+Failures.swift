@@ -53,13 +53,15 @@ extension History {
         Set(try value([Message.ID].self, named: History.acknowledgedName) ?? [])
     }
 
-    /// The conversations are named so that the index finds the status.
+    /// The conversations are named so that the index finds the status. A device that is gone cannot tell what a restore
+    /// has lost, so this one does.
     private func failedMessages() throws -> [Message.ID] {
         try numbers(
             """
             SELECT id FROM message
-            WHERE conversation IN (SELECT id FROM conversation) AND status IS NOT NULL AND status >= ? AND isLocal
-            """, [Message.Status.expired.rawValue]
+            WHERE conversation IN (SELECT id FROM conversation) AND status IS NOT NULL AND status >= ?
+            AND (isLocal OR loss = ?)
+            """, [Message.Status.expired.rawValue, try Resends.storedLoss]
         ).sorted()
     }
 

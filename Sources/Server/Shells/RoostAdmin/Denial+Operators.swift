@@ -69,7 +69,7 @@ extension Denial {
             case .tooManyIslands(let most):
                 Denial(
                     .conflict, "TOO_MANY_ISLANDS",
-                    "each island needs three members, in as many zones as the ring's slots have: choose at most \(most)"
+                    "each island needs three members, in as many zones as the ring's slots have: the most possible is \(most)"
                 )
             case .needsVersion(let version):
                 Denial(

@@ -31,9 +31,9 @@ public struct NodeSettings: Equatable, Sendable {
     /// The number of event loops. Each serves a shard of the node's slots.
     public var loops = NodeSettings.defaultLoops(cores: System.coreCount)
 
-    /// Half of the cores that the process may use: the others run the log, password hashing and the kernel's network
-    /// work. At most 8, because all loops share one log thread.
-    public static func defaultLoops(cores: Int) -> Int { min(max(cores / 2, 1), 8) }
+    /// All but two of the cores that the process may use: those run the log, files and password hashing. At most 12,
+    /// because all loops share one log thread, which needs about a tenth of their time.
+    public static func defaultLoops(cores: Int) -> Int { min(max(cores - 2, 1), 12) }
     /// How long an event loop with many active clients lets frames gather; 0 for not at all.
     public var pollIntervalMilliseconds = 1
     /// Whether an idle node skips its pauses. A poll interval that the operator has set holds at any load.

@@ -45,7 +45,7 @@ extension FuzzFixture {
         _ = record.advanced(toward: target, hasMerged: { slot, _ in slot.index.isMultiple(of: 2) })
         let first = record.members[0].id
         let changes: [RingChange] = [
-            .pause, .resume, .abort, .remove(first), .keep(first), .limit(bytesPerSecond: 7),
+            .pause, .resume, .abort, .remove(first), .keep(first), .limit(bytesPerSecond: 7), .islands(2),
             .acceptLoss([first], at: 1),
             .acceptLoss(record.members.dropFirst().map(\.id), at: 1),
         ]

@@ -23,7 +23,6 @@ struct EventCostTests {
         for name in names { try cluster.register(name) }
     }
 
-    /// The name of a message's innermost case.
     /// The cost of an event. It leaves out what an idle cluster sends too, unless told otherwise.
     private mutating func cost(
         without idle: Set<String> = ["compare", "compared", "clockRequest", "clockReply"],

@@ -12,14 +12,16 @@ import Testing
     }
 
     /// Ends all moves, each with this chance in an epoch. Counts the copies that are made.
-    private func finish(_ first: EpochRecord, percent: Int = 100) throws -> (last: EpochRecord, moved: Int) {
+    private func finish(_ first: EpochRecord, percent: Int = 100, keepsZones: Bool = true) throws -> (
+        last: EpochRecord, moved: Int
+    ) {
         var (record, moved, random) = (first, 0, SeededRandom(seed: 1))
         let zones = Set(table(of: first).map { Set($0.map(\.zone)).count })
         for _ in 0..<5000 where !record.isAtRest {
             let done = record.slots.map { _ in random.below(100) < percent }
             guard let next = record.advanced(hasMerged: { slot, _ in done[Int(slot.index)] }) else { continue }
             moved += moves(from: ids(of: record), to: ids(of: next))
-            if zones == [3] { #expect(table(of: next).allSatisfy { Set($0.map(\.zone)).count == 3 }) }
+            if zones == [3], keepsZones { #expect(table(of: next).allSatisfy { Set($0.map(\.zone)).count == 3 }) }
             record = next
         }
         try #require(record.isAtRest)
@@ -48,11 +50,10 @@ import Testing
     }
 
     @Test(arguments: [1, 2, 3, 4])
-    func `joins and leaves move less than twice their shares, and keep the loads even`(zones: Int) throws {
+    func `six joins or leaves move less than twice their shares, and keep the loads even`(zones: Int) throws {
         var record = try ring(members(24, zones: zones), islands: 3)
         let joins: [RingChange] = (25...30).map { .add(member($0, zone: "z\($0 % zones)")) }
         for changes in [joins, (25...30).reversed().map { .remove(member($0).id) }] {
-            #expect(loads(of: ids(of: record), record.members).max() ?? 0 <= 3072 / record.members.count + 2)
             var (moved, shares) = (0, 0)
             for change in changes {
                 let (next, count) = try finish(record.changed(change), percent: 70)
@@ -60,6 +61,7 @@ import Testing
                 record = next
             }
             #expect(moved * 10 <= shares * 18)
+            #expect(loads(of: ids(of: record), record.members).max() ?? 0 <= 3072 / record.members.count + 2)
         }
     }
 
@@ -107,8 +109,24 @@ import Testing
             }
             for _ in 0..<random.below(20) { record = record.advanced(hasMerged: { _, _ in true }) ?? record }
         }
-        for _ in 0..<3000 { record = record.advanced(hasMerged: { _, _ in true }) ?? record }
-        #expect(record.isAtRest && offences(of: ids(of: record), record.members, slotCount: record.slotCount).isEmpty)
+        _ = try finish(record, keepsZones: false)
+    }
+
+    @Test(arguments: [1, 3])
+    func `a leaving member's copies are made again before other slots move`(zones: Int) throws {
+        var record = try ring(members(27, zones: zones), islands: 3).changed(.remove(member(1).id))
+        let share = loads(of: ids(of: record), [member(1)])[0]
+        let batch = HandoffSettings.slotsMax(of: thousand)
+        for _ in 0...(share + batch - 1) / batch { record = record.advanced(hasMerged: { _, _ in true }) ?? record }
+        #expect(!record.members.contains { $0.id == member(1).id })
+    }
+
+    @Test func `an island whose majority is lost goes on, and the record keeps regions and the rewind`() throws {
+        var record = try ring(members(9), islands: 3)
+        record = try record.changed(.regions([Region(record, name: "europe")]))
+        let lost = record.islands.groups[0].prefix(2).map(\.id)
+        let last = try finish(record.changed(.acceptLoss(lost, at: 1_700_000_000_000))).last
+        #expect(sizes(last) == [3, 4] && last.restoration != nil && last.regions == record.regions)
     }
 
     @Test func `impossible islands are refused`() throws {

@@ -97,7 +97,7 @@ import Testing
     }
 
     @Test func `a node uses half of its cores for event loops, one to eight`() {
-        #expect([1, 2, 3, 4, 16, 128].map(NodeSettings.defaultLoops) == [1, 1, 1, 2, 8, 8])
+        #expect([1, 2, 3, 4, 8, 16, 128].map(NodeSettings.defaultLoops) == [1, 1, 1, 2, 6, 12, 12])
     }
 
     @Test func `the log waits for four poll intervals, or not at all`() async throws {

@@ -17,6 +17,8 @@ public struct ChangePlan: Equatable, Sendable {
     public enum Warning: Equatable, Sendable {
         /// Two owners of this many slots would be in the same zone, although there are several zones.
         case sharedZone(slots: Int)
+        /// Islands would lack members or zones, so only this many would be left.
+        case fewerIslands(Int)
         /// Slots would have only this many copies, fewer than three.
         case fewCopies(Int)
         /// This many slots have no majority without these dead members. They cannot move until the loss is accepted.
@@ -60,6 +62,10 @@ public struct ChangePlan: Equatable, Sendable {
         warnings = []
         let crowded = ChangePlan.slotsInOneZone(target, of: next)
         if crowded > 0 { warnings.append(.sharedZone(slots: crowded)) }
+        let islands: Int = next.islands.groups.count
+        if islands < record.islands.groups.count, change != .islands(islands) {
+            warnings.append(.fewerIslands(islands))
+        }
         let copies = target.map(\.count).min() ?? 0
         if copies < Owners.countMax { warnings.append(.fewCopies(copies)) }
         if !change.lost.isEmpty { warnings += ChangePlan.warnings(of: change.lost, in: record) }

@@ -5,7 +5,7 @@ extension EpochRecord {
     /// The final owners of every slot: ``Placement`` over the remaining members. It starts from the slots' current
     /// owners, or from the next ones if a slot is moving.
     public var target: [[NodeID]] {
-        Placement.owners(members: members.filter { $0.standing != .leaving }, previous: slots.map(arrival(of:)))
+        Placement.owners(members: members.staying, previous: slots.map(arrival(of:)))
     }
 
     private func arrival(of entry: SlotEntry) -> [NodeID] {
@@ -88,10 +88,13 @@ extension EpochRecord {
             let counts: [Int] = draft.slots.map(\.owners.count)
             order = order.filter { counts[$0] == 2 } + order.filter { counts[$0] != 2 }
         }
-        let zones: [NodeID: String] = Dictionary(uniqueKeysWithValues: draft.members.map { ($0.id, $0.zone) })
+        let members: [NodeID: Member] = Dictionary(uniqueKeysWithValues: draft.members.map { ($0.id, $0) })
+        // A leaving owner may be dead, so its slots lack a copy.
+        let isUrgent: [Bool] = draft.slots.map { $0.owners.contains { members[$0]?.standing == .leaving } }
+        order = order.filter { isUrgent[$0] } + order.filter { !isUrgent[$0] }
         for slot in order where room > 0 {
             guard draft.slots[slot].next.isEmpty,
-                let next = EpochRecord.step(from: draft.slots[slot].owners, to: target[slot], zones, canReceive)
+                let next = EpochRecord.step(from: draft.slots[slot].owners, to: target[slot], members, canReceive)
             else { continue }
             draft.slots[slot].next = next
             draft.slots[slot].version = draft.slots[slot].version.next
@@ -103,15 +106,18 @@ extension EpochRecord {
 
     /// The owners after one member is added, removed or replaced; `nil` when no such step is possible now.
     private static func step(
-        from owners: [NodeID], to goal: [NodeID], _ zones: [NodeID: String], _ canReceive: (NodeID) -> Bool
+        from owners: [NodeID], to goal: [NodeID], _ members: [NodeID: Member], _ canReceive: (NodeID) -> Bool
     ) -> [NodeID]? {
         let coming = goal.filter { !owners.contains($0) }
         let going = owners.filter { !goal.contains($0) }
         guard !coming.isEmpty else { return going.first.map { gone in owners.filter { $0 != gone } } }
-        guard let come = coming.first(where: canReceive) else { return nil }
-        if owners.count < goal.count { return owners + [come] }
-        // So the owners stay in different zones between the steps.
-        guard let gone = going.first(where: { zones[$0] == zones[come] }) ?? going.first else { return nil }
-        return owners.map { $0 == gone ? come : $0 }
+        let ready: [NodeID] = coming.filter(canReceive)
+        if owners.count < goal.count { return ready.first.map { owners + [$0] } }
+        let steps: [[NodeID]] = going.flatMap { gone in ready.map { come in owners.map { $0 == gone ? come : $0 } } }
+        /// First the step that keeps the most zones, then one that replaces a leaving owner.
+        func rank(_ next: [NodeID]) -> (Int, Int) {
+            (-Set(next.map { members[$0]?.zone }).count, next.count { members[$0]?.standing == .leaving })
+        }
+        return steps.min { rank($0) < rank($1) }
     }
 }

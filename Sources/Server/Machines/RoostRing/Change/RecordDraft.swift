@@ -67,11 +67,11 @@ struct RecordDraft {
     mutating func divide(into count: Int) throws(RingChangeError) {
         guard clusterVersion >= EpochRecord.islandsVersion else { throw .needsVersion(EpochRecord.islandsVersion) }
         func isPossible(_ count: Int) -> Bool {
-            Islands(of: Islands.divide(members, into: count).filter { $0.standing != .leaving }).groups.count == count
+            Islands(of: Islands.divide(members, into: count).staying).groups.count == count
         }
         let counts: ClosedRange<Int> = 1...max(1, members.count / Owners.countMax)
         guard counts.contains(count), isPossible(count) else {
-            throw .tooManyIslands(most: counts.prefix(while: isPossible).count)
+            throw .tooManyIslands(most: counts.last(where: isPossible) ?? 1)
         }
         let divided: [Member] = Islands.divide(members, into: count)
         guard divided != members else { throw .nothingToChange }
@@ -129,7 +129,7 @@ struct RecordDraft {
             // The members that were joining to replace all others are lost: keep the others.
             for place in members.indices where !lost.contains(members[place].id) { members[place].standing = .member }
         }
-        let staying = members.filter { $0.standing != .leaving }.map(\.id)
+        let staying = members.staying.map(\.id)
         guard !staying.isEmpty else { throw .wouldBeEmpty }
         stopMoves(to: lost)
         var isLost = false

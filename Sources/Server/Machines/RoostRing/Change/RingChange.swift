@@ -79,7 +79,7 @@ public enum RingChangeError: Error, Equatable, Sendable {
     case restoredMeanwhile
     /// The list of regions does not continue the ring's.
     case regionsDiffer
-    /// The members that stay are enough for only this many islands.
+    /// The members that stay cannot form these islands. They are enough for this many.
     case tooManyIslands(most: Int)
     /// The change needs this cluster version.
     case needsVersion(ClusterVersion)

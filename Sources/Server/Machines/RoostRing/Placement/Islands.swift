@@ -70,7 +70,7 @@ public struct Islands {
 
     /// The island for a new member: one with the fewest members of its zone.
     static func island(for member: Member, among members: [Member]) -> Int {
-        let staying: [Member] = members.filter { $0.standing != .leaving }
+        let staying: [Member] = members.staying
         let sign: Int = preference(among: staying)
         func order(_ island: Int) -> (Int, Int, Int) {
             let mates: [Member] = staying.filter { $0.island == island }

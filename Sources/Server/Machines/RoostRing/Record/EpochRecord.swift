@@ -37,7 +37,7 @@ public struct EpochRecord: Equatable, Sendable {
     }
 
     /// The islands of the members that stay.
-    public var islands: Islands { Islands(of: members.filter { $0.standing != .leaving }) }
+    public var islands: Islands { Islands(of: members.staying) }
 
     var hasIslands: Bool { members.contains { $0.island > 0 } }
 

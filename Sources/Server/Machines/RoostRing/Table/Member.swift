@@ -69,3 +69,8 @@ public struct Member: Equatable, Sendable {
         return number > 0
     }
 }
+
+extension [Member] {
+    /// Those that are not leaving.
+    var staying: [Member] { filter { $0.standing != .leaving } }
+}

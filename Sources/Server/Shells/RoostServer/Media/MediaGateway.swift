@@ -190,7 +190,11 @@ final class MediaGateway: MediaService, @unchecked Sendable {
                 Request(head: request, body: body), slot: slot, goal: goal, for: caller, without: excluded,
                 preferring: node, timeout: timeout, now: .now, into: &actions)
         }
-        if case .delete = request, result.end == .reached { bucket?.add(.delete(file, expired: nil)) }
+        if case .delete = request {
+            let ended: CallResult<MediaReply> = await askOthers(request, after: result, timeout: timeout)
+            if ended.end == .reached { bucket?.add(.delete(file, expired: nil)) }
+            return ended
+        }
         // After a change of the ring, the bytes may still be with the previous owners.
         if case .claim = request {
             guard let nodes = await formerOwners(of: file) else { return result }
@@ -199,9 +203,30 @@ final class MediaGateway: MediaService, @unchecked Sendable {
             return result.adding(former)
         }
         guard result.end == .refused, request.isForReaders else { return result }
-        guard let nodes = await formerOwners(of: file) else { return result }
-        let former = await ask(request, of: nodes, timeout: timeout)
-        return former.end == .reached ? former : result
+        if let nodes = await formerOwners(of: file) {
+            let former = await ask(request, of: nodes, timeout: timeout)
+            if former.end == .reached { return former }
+        }
+        // No node has the bytes of a file in a bucket.
+        if case .read = request, filesMove { return result }
+        return await askOthers(request, after: result, timeout: timeout)
+    }
+
+    /// Asks all other nodes if the owners have refused. A slot can change all its owners before a file follows, and this
+    /// node may not have seen that. A deletion goes to each that has the file.
+    private func askOthers(_ request: MediaRequest, after result: CallResult<MediaReply>, timeout: TimeSpan) async
+        -> CallResult<MediaReply>
+    {
+        guard result.end == .refused, let owners = result.owners else { return result }
+        let others: [NodeID] = await linkedNodes().filter { !owners.contains($0) }
+        var found: [CallResult<MediaReply>.Vote] = []
+        for start in stride(from: 0, to: others.count, by: Owners.countMax)
+        where found.isEmpty || !request.isForReaders {
+            let nodes: Owners = Owners(Array(others[start...].prefix(Owners.countMax)))
+            let goal: CallGoal = .answers(grace: .milliseconds(100))
+            found += await ask(request, of: nodes, goal: goal, timeout: min(timeout, .seconds(1))).accepted
+        }
+        return found.isEmpty ? result : CallResult(.reached, of: owners, accepted: found)
     }
 
     var filesMove: Bool { bucket != nil }

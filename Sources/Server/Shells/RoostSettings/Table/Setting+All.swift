@@ -16,7 +16,7 @@ extension Setting {
         Setting("zone", \.zone, .text, "The node's availability zone. Copies of a slot go to different zones."),
         Setting(
             "loops", \.loops, .count(1...64),
-            "Number of event loops. Each serves a share of the slots. (default: half the cores, 1 to 8)"),
+            "Number of event loops. Each serves a share of the slots. (default: all cores but two, 1 to 12)"),
         Setting(
             "poll-interval-ms", \.pollIntervalMilliseconds, .time(0...10, .milliseconds),
             "How long frames may wait to save CPU time, 0 to 10. (default: 1 while the node is busy, otherwise 0)"),

@@ -6,7 +6,7 @@ import RoostCore
 /// stay in order. The peer routes each message by its content, and need not know the lanes.
 package struct LinkLanes: Sendable {
     /// With one lane, a single loop would encrypt all traffic to a peer, and a single loop there would decode it.
-    private static let countMax = 2
+    private var count: Int { shardCount > 8 ? 4 : 2 }
 
     private let shardCount: Int
 
@@ -17,7 +17,7 @@ package struct LinkLanes: Sendable {
 
     /// All shards in the lane of this one, in order.
     package func lane(of shard: Int) -> [Int] {
-        Array(stride(from: shard % LinkLanes.countMax, to: shardCount, by: LinkLanes.countMax))
+        Array(stride(from: shard % count, to: shardCount, by: count))
     }
 
     /// The shard that runs this shard's link to a peer. It never changes, so the link's events stay in order.

@@ -94,6 +94,14 @@ import Testing
         #expect(throws: RingChangeError.nothingToAbort) { try ChangePlan(.abort, of: record, dead: []) }
     }
 
+    @Test func `a plan warns if islands become fewer, unless that is its aim`() throws {
+        let members = (0..<6).map { member($0, zone: "a") }
+        let record = try EpochRecord.first(clusterID: UniqueID(high: 1, low: 1), members: members, slotCount: .least)
+            .changed(.islands(2))
+        #expect(try ChangePlan(.remove(members[0].id), of: record, dead: []).warnings == [.fewerIslands(1)])
+        #expect(try ChangePlan(.islands(1), of: record, dead: []).warnings.isEmpty)
+    }
+
     @Test func `a node may stop if its slots keep a majority`() throws {
         let members = (0..<4).map { member($0, zone: "z") }
         let ring = RingTable(

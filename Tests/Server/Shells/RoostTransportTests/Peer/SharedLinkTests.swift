@@ -14,15 +14,15 @@ import Testing
         try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 7401)).wait()
     }
 
-    @Test(arguments: [1, 2, 3, 8, 64])
-    func `a peer has at most two links, and many peers use all loops`(shards: Int) {
+    @Test(arguments: [1, 2, 3, 8, 9, 64])
+    func `a peer has at most four links, and many peers use all loops`(shards: Int) {
         let lanes = LinkLanes(shardCount: shards)
         var used: Set<Int> = []
         for number in 0..<32 {
             let peer = NodeID(high: 1, low: UInt64(number))
             let hosts = Set((0..<shards).map { lanes.host(of: $0, to: peer) })
             let served: [Int] = hosts.flatMap { lanes.lane(of: $0) }.sorted()
-            #expect(hosts.count == min(shards, 2))
+            #expect(hosts.count == (shards > 8 ? 4 : min(shards, 2)))
             #expect(served == Array(0..<shards))
             used.formUnion(hosts)
         }
