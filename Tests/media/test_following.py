@@ -3,6 +3,8 @@
 import signal
 import urllib.parse
 
+import pytest
+
 from harness.http_client import request
 from harness.nodes import Node, register
 from harness.operating import run
@@ -11,15 +13,17 @@ from harness.waiting import wait_for
 from .stored import overview, start, upload
 
 
-def test_a_file_that_no_owner_has_yet_can_be_read_and_deleted(start_cluster, roost):
+@pytest.mark.parametrize("full", [5, 1])
+def test_a_file_that_is_still_with_a_former_owner_can_be_read_and_deleted(start_cluster, roost, full):
     cluster = start_cluster(1, slots=8)
     (old,) = cluster.nodes
     token = register(old, "alice")
     files = [upload(old, token) for _ in range(24)]
     port = urllib.parse.urlsplit(old.url).port
-    # These have no room for files, so all stay on the first node.
-    new = [Node(roost, cluster.folder, number, port, f"127.0.0.1:{port + 1}", ["--media-free-percent", "99"])
-           for number in range(1, 6)]
+    # While an owner has no room for a file, the first node keeps it.
+    limits = [["--media-free-percent", "90"]] * full + [[]] * (5 - full)
+    new = [Node(roost, cluster.folder, number, port, f"127.0.0.1:{port + 1}", limit)
+           for number, limit in enumerate(limits, 1)]
     cluster.nodes += new
     for node in new:
         node.start()
@@ -29,7 +33,8 @@ def test_a_file_that_no_owner_has_yet_can_be_read_and_deleted(start_cluster, roo
     gateway.kill(signal.SIGTERM)
     start(gateway)
     wait_for("the links", lambda: all(file.get(gateway).body == file.content for file in files), 0.5)
-    assert not any(file.is_whole_at(node) for file in files for node in new)
+    if full == 1:
+        wait_for("the copies", lambda: all(any(file.is_whole_at(node) for node in new) for file in files))
     for file in files:
         assert request("DELETE", f"{gateway.url}/v1/media/{file.id}", token=token).status == 204
     assert {file.get(node).status for file in files for node in (gateway, old)} == {404}

@@ -19,7 +19,7 @@ public struct KeptSeed: Equatable, Sendable, CustomStringConvertible {
     }
 
     /// Creates a kept seed from the report of a run.
-    public init(_ report: Simulation.Report) {
+    public init(_ report: SimulationReport) {
         self.init(seed: report.seed, scenario: report.scenario, options: report.options)
     }
 
@@ -39,7 +39,7 @@ public struct KeptSeed: Equatable, Sendable, CustomStringConvertible {
     }
 
     /// Runs it again; `nil` if the scenario does not exist any more.
-    public func run() -> Simulation.Report? {
+    public func run() -> SimulationReport? {
         guard let scenario else {
             var simulation = Simulation(seed: seed, options: options)
             return simulation.run()

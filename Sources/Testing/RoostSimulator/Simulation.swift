@@ -12,50 +12,6 @@ import RoostRing
 /// faults happen, and no invariant may be violated. In the liveness phase all faults heal, and all work must get done.
 /// A simulation belongs to the task that created it, and its copies share one run.
 public struct Simulation: Planner {
-    /// The result of a run.
-    public struct Report: Equatable, Sendable {
-        /// The seed.
-        public var seed: UInt64
-        /// The name of the scenario, if there was one.
-        public var scenario: String?
-        /// The shape of the run.
-        public var options: SimulationOptions
-        /// The number of events.
-        public var events: Int
-        /// The hash of all events, in order.
-        public var traceHash: UInt64
-        /// Messages that were reported as `sent`.
-        public var sent: Int
-        /// Messages that a person received for the first time.
-        public var delivered: Int
-        /// Messages that a person received again.
-        public var repeated: Int
-        /// Messages and events with a place in a group's sequence.
-        public var ordered: Int
-        /// Messages that were `sent` but only on lost disks, when operators accepted the loss of two of three.
-        public var lost: Int
-        /// How often a disk has damaged a log.
-        public var injuries: Int
-        /// How often a node has reported that damage took a last copy.
-        public var lossReports: Int
-        /// Starts and processes that ended because of an outdated or copied data directory.
-        public var refused: Int
-        /// Messages about presence and typing between nodes.
-        public var presenceMessages: Int
-        /// How often a node has read an idle account back into memory.
-        public var loads: Int
-        /// How often an account has left a node's memory.
-        public var evictions: Int
-        /// Whether the first region's ring has ever had islands.
-        public var wasDivided: Bool
-        /// How often a user has moved to another region.
-        public var moves: Int
-        /// The clients that completed drains have sent away.
-        public var drained: Int
-        /// The violated rules; empty for a good run.
-        public var violations: [Violation]
-    }
-
     let seed: UInt64
     let options: SimulationOptions
     let mutant: Mutant?
@@ -167,7 +123,7 @@ public struct Simulation: Planner {
     }
 
     /// Runs the simulation to its end.
-    public mutating func run() -> Report {
+    public mutating func run() -> SimulationReport {
         begin()
         if violations.isEmpty { letPeopleTalk() }
         if violations.isEmpty {
@@ -201,8 +157,8 @@ public struct Simulation: Planner {
     }
 
     /// The result so far.
-    var report: Report {
-        Report(
+    var report: SimulationReport {
+        SimulationReport(
             seed: seed, options: options, events: journal.events, traceHash: journal.hash,
             sent: people.reduce(0) { $0 + $1.sentCount }, delivered: people.reduce(0) { $0 + $1.receivedCount },
             repeated: readers.repeated, ordered: groupOrder.groups.reduce(0) { $0 + $1.order.count },

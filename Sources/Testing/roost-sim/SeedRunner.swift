@@ -24,7 +24,7 @@ struct SeedRunner: Sendable {
     var jobs = 2
 
     /// Runs one seed.
-    func run(_ seed: UInt64, isPrinting: Bool = false) -> Simulation.Report {
+    func run(_ seed: UInt64, isPrinting: Bool = false) -> SimulationReport {
         var options: SimulationOptions =
             self.options ?? scenario?.options(seed: seed) ?? mutant?.options(seed: seed) ?? .init(seed: seed)
         if let cache { options.useCache(of: cache, seed: seed) }
@@ -41,9 +41,9 @@ struct SeedRunner: Sendable {
     }
 
     /// Runs until all seeds are done or `report` returns false. Reports come in the order in which runs end.
-    func run(_ report: (Simulation.Report) -> Bool) async {
+    func run(_ report: (SimulationReport) -> Bool) async {
         let runner = self
-        await withTaskGroup(of: Simulation.Report.self) { group in
+        await withTaskGroup(of: SimulationReport.self) { group in
             var next = seeds.lowerBound
             var isOver = false
             func begin() {

@@ -4,7 +4,7 @@ import { ticks } from "../history/ticks.js";
 import { ClientSession } from "../protocol/client-session.js";
 import { checkReceipt } from "./blocks.js";
 import { forgetOldCopies, incomplete } from "./copies.js";
-import { refuse } from "./drafts.js";
+import { refuse, write } from "./drafts.js";
 import { fetchAll, fetchGroup, fetchKeys } from "./fetching.js";
 import { beginChecks, continueChecks, lossMark } from "./going-back.js";
 import { announceDevices, takeFetchedGroup } from "./groups.js";
@@ -121,6 +121,11 @@ export class Device {
             this.#forgetOld();
             beginChecks(state);
             state.actions.push({ type: "drained" });
+        }
+        // An empty list tells the other devices not to await this one's copies any more.
+        if (state.self.owesReturn && !state.drafts.all.some(({ turn }) => turn === "again")) {
+            state.changeSelf({ owesReturn: undefined });
+            if (state.readers(state.user).length > 0) write(state, state.user, { type: "blocks", blocks: [] });
         }
         await announceDevices(state);
         /** @type {Action[]} */

@@ -218,10 +218,10 @@ export async function apply(state, { place, device, kind, to }, content, message
     }
     if (content.type === "verified" && isOwn) takeVerified(state, content.people);
     if (content.type === "lost identities" && isOwn) takeLostIdentities(state, content.people);
-    if (content.type === "blocks" && isOwn) {
-        learnBlocks(state, content.blocks);
+    if (content.type === "blocks" && isOwn && content.blocks.length > 0) learnBlocks(state, content.blocks);
+    else if (content.type === "blocks" && isOwn) {
         const awaitedDevices = state.self.awaitedDevices
-            ?.filter((one) => one.device !== `${device}` || one.sinceMs > place.atMs);
+            ?.filter((one) => one.device !== `${device}` || one.untilMs > place.atMs);
         state.changeSelf({ awaitedDevices });
     }
     if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);

@@ -134,7 +134,8 @@ export const inParts = (items, size) =>
  * @property {boolean} [isRestoreNew] A restore has lost something, and the person has not read of it yet.
  * @property {number} [lostSinceMs] The start of that loss.
  * @property {number[][]} [doubtedMs] The times that restores may have lost.
- * @property {{ device: string, sinceMs: number }[]} [awaitedDevices] Not heard of since the restore of this lost time.
+ * @property {{ device: string, sinceMs: number, untilMs: number }[]} [awaitedDevices] Silent since this lost time.
+ * @property {boolean} [owesReturn] Its other devices await it after a restore.
  * @property {string} [orphansMarkedFor]
  * @property {string[]} [judgedOrphans] Each lost time, removed device and chat whose two ticks cause no further line.
  * @property {{ restoredAtMs: number, generation?: number, notedAtMs?: number }[]} [restores] Those of any region that

@@ -1,4 +1,4 @@
-import { listBlocks } from "../device/blocks.js";
+import { tellBlocks } from "../device/blocks.js";
 import { copyLifetimeMs, droppedBeforeMs, formerMembers } from "../device/copies.js";
 import { write } from "../device/drafts.js";
 import { endSessions } from "../device/own-keys.js";
@@ -68,16 +68,16 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
     const { copies, hasLost } = choose(state, past, fromMs);
     sendAgain(device, copies);
     announce(state, copies, endMs);
-    const others = state.isListed ? state.readers(state.user) : [];
-    // The list also shows them that this device is back.
-    if (others.length > 0) write(state, state.user, listBlocks(state)[0] ?? { type: "blocks", blocks: [] });
+    tellBlocks(state);
+    state.changeSelf({ owesReturn: true });
     const hasMarked = mark(state, past, new Set(copies.map(({ id }) => id)));
     const oldestMs = (isGuess ? [...own.values()] : []).filter((one) => one.id !== undefined && hasOneTick(one))
         .reduce((first, { atMs }) => Math.min(first, atMs), fromMs);
     if (hasLost || hasMarked || oldestMs < fromMs || (isOwn && (isRewind || changedAtMs >= fromMs))) {
         state.changeSelf({ isRestoreNew: true, lostSinceMs: Math.min(oldestMs, backupAtMs || Infinity) });
-    } else {
-        const added = others.map(({ device }) => ({ device: `${device}`, sinceMs: fromMs }));
+    } else if (isOwn) {
+        const added = (state.isListed ? state.readers(state.user) : [])
+            .map(({ device }) => ({ device: `${device}`, sinceMs: fromMs, untilMs: endMs }));
         state.changeSelf({ awaitedDevices: [...(state.self.awaitedDevices ?? []), ...added].slice(-knownMax) });
     }
 }
@@ -121,7 +121,7 @@ export async function markOrphans(state, database, logins) {
 }
 
 /**
- * Gives the general notice if a device is gone that has not connected since a restore. Only it knew what it wrote.
+ * Gives the general notice if a device is gone that has not sent again since a restore. Only it knew what it wrote.
  *
  * @param {State} state
  * @param {string[]} listed

@@ -126,6 +126,7 @@ import Testing
         struct Entry: Codable {
             let device: String
             let sinceMs: Int64
+            let untilMs: Int64
         }
         let test: TestHistory = try TestHistory()
         let path: URL = URL(filePath: #filePath).appending(path: "../../../released/records/awaited-devices")

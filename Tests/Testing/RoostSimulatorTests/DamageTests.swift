@@ -3,14 +3,14 @@ import Testing
 
 @Suite("Damaged logs")
 struct DamageTests {
-    private func run(seed: UInt64, _ options: SimulationOptions) -> Simulation.Report {
+    private func run(seed: UInt64, _ options: SimulationOptions) -> SimulationReport {
         var simulation = Simulation(seed: seed, options: options)
         let report = simulation.run()
         #expect(report.violations == [], "roost-sim --seed \(seed) --options '\(options)' --trace")
         return report
     }
 
-    private func run(seeds: ClosedRange<UInt64>, _ shape: String) throws -> [Simulation.Report] {
+    private func run(seeds: ClosedRange<UInt64>, _ shape: String) throws -> [SimulationReport] {
         let options = try #require(
             SimulationOptions(
                 "slots=8 safety-seconds=8 messages=6 absences=8 segment-records=8 plain-gossip=1 " + shape))

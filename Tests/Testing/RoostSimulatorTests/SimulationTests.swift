@@ -80,7 +80,7 @@ struct SimulationTests {
         #expect(drained > 3)
     }
 
-    private func runInRegions(seed: UInt64) -> Simulation.Report {
+    private func runInRegions(seed: UInt64) -> SimulationReport {
         var options = SimulationOptions(seed: seed)
         options.useRegions(seed: seed)
         options.shorten()
@@ -89,7 +89,7 @@ struct SimulationTests {
     }
 
     @Test func `people travel and move between regions, and nothing is lost`() {
-        let reports: [Simulation.Report] = (1...60).map(runInRegions)
+        let reports: [SimulationReport] = (1...60).map(runInRegions)
         for report in reports {
             #expect(report.violations.isEmpty, "roost-sim --regions --short --seed \(report.seed) --trace")
             #expect(report.delivered == report.sent || report.options.mayDrop)

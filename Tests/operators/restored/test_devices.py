@@ -128,7 +128,10 @@ def test_a_device_that_was_away_is_told_unless_the_author_returns(service, retur
     bob = Terminal(service, "bob")
     write(bob, "bob", "Back")
     if returns:
-        write(Terminal(service, "bob-laptop"), "bob", "Returned", bob)
+        laptop = Terminal(service, "bob-laptop")
+        bob.see("Unknown")
+        for text in "Returned", "Settled":
+            write(laptop, "bob", text, bob)
     assert "was restored from" not in bob.printed()
     bob.enter(f"/remove-device {device}", PASSWORD)
     write(bob, "bob", "Removed")

@@ -17,12 +17,12 @@ import { link, logIn, rest, scenario, signUp, tell, until } from "./world.js";
  * @param {any[]} entries Its history.
  * @param {Parameters<typeof followRestore>[2]} time
  */
-async function restore(person, entries = [], time = { backupAtMs: 1, restoredAtMs: 2 }) {
+async function restore(person, entries = [], time = { backupAtMs: 1, restoredAtMs: 2 }, isOwn = false) {
     await rest(person);
     const history = { async *everyEntry() { yield* entries; }, chats: async () => [] };
     await person.connection.ask(async (device) => {
         device.state.link.isOnline = false;
-        await followRestore(device, history, time, false);
+        await followRestore(device, history, time, isOwn);
     });
     await person.close();
     await rest(await person.start());
@@ -334,10 +334,14 @@ scenario("sending again: a late own message of a lost time makes the search for 
 });
 
 scenario("sending again: a device that has followed a restore is no longer awaited", async () => {
-    const [alice] = await signUp("alice");
+    const [alice, bob] = await signUp("alice", "bob");
     const laptop = await link(alice);
-    await restore(alice);
+    await tell(laptop, bob.name, "again", bob, alice);
+    await alice.connection.ask(({ state }) => state.changeSelf({ changedAtMs: 0 }));
+    await restore(alice, [], undefined, true);
     same(alice.device.state.self.awaitedDevices?.map(({ device }) => device), [laptop.account.device]);
     await restore(laptop);
     await until("the laptop is heard of", () => alice.device.state.self.awaitedDevices?.length === 0);
+    const signAt = laptop.sends.findLastIndex(({ to }) => to === alice.name);
+    same(laptop.sends.findLastIndex(({ to }) => to === bob.name) < signAt, true, "the copy leaves first");
 });

@@ -22,7 +22,9 @@ async function newState() {
 
 /** @param {State} state @param {string} user @param {bigint[]} devices */
 const list = (state, user, ...devices) => state.contacts.set(
-    user, /** @type {any} */ ({ user, sessions: new Map(), chain: { devices: new Map(devices.map((id) => [id, {}])) } }));
+    user, /** @type {any} */ ({
+        user, sessions: new Map(), chain: { devices: new Map(devices.map((id) => [id, {}])) },
+    }));
 
 /** @param {object[]} entries @returns {any} */
 const history = (entries = []) => ({ async *everyEntry() { yield* entries; }, chats: async () => [] });
@@ -75,7 +77,8 @@ test("restores: two ticks of a removed device cause one line if there is a furth
 test("restores: the notice appears when a device is gone that has not connected since", async () => {
     const state = await newState();
     list(state, "alice", 1n, 7n);
-    await restore(state);
+    state.changeSelf({ changedAtMs: 1 });
+    await followRestore(/** @type {any} */ ({ state }), history([]), lostTime, true);
     same(state.self.awaitedDevices, await load("../released/records/awaited-devices"));
     await markOrphans(state, history([]), [{ device: "1" }, { device: "7" }]);
     same(state.self.isRestoreNew, undefined);

@@ -32,9 +32,8 @@ extension History {
         case .lifetime(let seconds): try setLifetime(seconds, in: arrival.conversation, changedAt: arrival.time)
         case .text where hash.isOfUnencrypted: break
         case .secondTurn(let turn): return try EarlierMessages(self).receive(turn, arrival)
-        case .blocks(let times):
-            try AwaitedDevices(self).hear(arrival)
-            return try PastBlocks(self).learn(times)
+        case .blocks(let times) where times.entries.isEmpty: return try AwaitedDevices(self).hear(arrival)
+        case .blocks(let times): return try PastBlocks(self).learn(times)
         case .lifetimes(let lifetimes): return try receive(lifetimes, arrival)
         case .text(_, let marks), .file(_, let marks):
             // A message without a lifetime proves nothing: its author may not know of the change either.

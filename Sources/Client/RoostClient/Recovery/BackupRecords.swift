@@ -169,6 +169,10 @@ package struct BackupRecords {
         for (person, text) in record.reactions ?? [:] {
             try history.run("INSERT INTO reaction VALUES (?, ?, ?, 0)", [id, person, text])
         }
+        // The device that saved it has told of this loss.
+        if loss?.reason == .restored, let message = try history.message(id) {
+            try history.acknowledge([RoostClient.FailedSend(message)])
+        }
         if isOwn, status < .read { try awaitReceipts(for: id, in: chat, record) }
     }
 

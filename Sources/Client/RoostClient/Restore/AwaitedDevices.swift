@@ -1,12 +1,15 @@
 import RoostCore
+import RoostDevice
+import RoostEncryption
 
-/// The account's other devices that have not connected since a restore. Only they know what they wrote in the lost
-/// time, so this device may lack messages that it cannot mark.
+/// The account's other devices that have not sent again since its home's restore. Only they know what they
+/// wrote in the lost time, so this device may lack messages that it cannot mark.
 package struct AwaitedDevices {
     private struct Entry: Codable {
         let device: String
-        /// The start of the lost time.
+        /// The lost time.
         let sinceMs: Int64
+        let untilMs: Int64
     }
 
     private static let name: String = "awaitedDevices"
@@ -18,19 +21,32 @@ package struct AwaitedDevices {
 
     private var entries: [Entry] { get throws { try history.value([Entry].self, named: AwaitedDevices.name) ?? [] } }
 
-    func add(_ devices: [DeviceID], since start: Int64) throws {
+    private static func others(of machine: DeviceMachine?) -> [DeviceID] {
+        guard let session = machine?.encryption, session.isListed else { return [] }
+        return session.keys.ownChain.readers.map(\.id).filter { $0 != session.keys.own.device }
+    }
+
+    /// Tells the other devices not to await this one, unless it still has copies to send.
+    func tellReturn(of machine: DeviceMachine?) throws {
+        guard machine?.encryption.repeatCount == 0, !AwaitedDevices.others(of: machine).isEmpty else { return }
+        try history.write(.blocks(BlockTimes()), to: history.user)
+    }
+
+    func add(othersOf machine: DeviceMachine?, after time: ClosedRange<Int64>) throws {
+        let devices: [DeviceID] = AwaitedDevices.others(of: machine)
         guard !devices.isEmpty else { return }
-        let all: [Entry] = try entries + devices.map { Entry(device: "\($0)", sinceMs: start) }
+        let new: [Entry] = devices.map { Entry(device: "\($0)", sinceMs: time.lowerBound, untilMs: time.upperBound) }
+        let all: [Entry] = try entries + new
         try history.setValue(Array(all.suffix(AwaitedDevices.countMax)), named: AwaitedDevices.name)
     }
 
-    /// Takes a device's list of blocks, which it sends after each restore.
+    /// Takes the message of ``tellReturn(of:)``.
     func hear(_ arrival: Arrival) throws {
         let device: String = "\((arrival.origin ?? arrival.position).key.device)"
-        try remove { $0.device == device && $0.sinceMs <= arrival.time }
+        try remove { $0.device == device && $0.untilMs <= arrival.time }
     }
 
-    /// Gives the general notice if one of them will never connect.
+    /// Gives the general notice if one of them will never return.
     package func follow(listed: [DeviceID]) throws {
         let present: [String] = listed.map { "\($0)" }
         if try remove(where: { !present.contains($0.device) }) { try history.tell(.databaseRestored) }

@@ -75,9 +75,9 @@ struct PastBlocks {
         return try times()
     }
 
-    func tellOwnDevices(evenIfEmpty: Bool = false) throws {
+    func tellOwnDevices() throws {
         let times: BlockTimes = try times()
-        if evenIfEmpty || !times.entries.isEmpty { try history.write(.blocks(times), to: history.user) }
+        if !times.entries.isEmpty { try history.write(.blocks(times), to: history.user) }
     }
 
     /// The lost time of a message, if a later block may have dropped the report that its reader refused the copy.

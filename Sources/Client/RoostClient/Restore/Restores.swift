@@ -74,7 +74,6 @@ package struct Restores {
         // Nodes of release 0.7 name only the own home.
         let named: [Known] = welcome.lostTimes.isEmpty ? [own] : welcome.lostTimes.map(Known.init)
         machine?.blockedTimes = try PastBlocks(history).times()
-        let earlier: [ClosedRange<Int64>] = try doubted
         var hasLost: Bool = try sendAgain(after: named, &machine)
         if own.end > 0, try lostTime?.upperBound != own.end {
             try history.setValue(own.start...own.end, named: Restores.ownName)
@@ -86,16 +85,12 @@ package struct Restores {
             let changedAt: Int64 = try history.value(Int64.self, named: Restores.changeName) ?? .max
             let since: Int64 = try known.first { $0.end == own.end }?.doubted?.lowerBound ?? own.start
             hasLost = hasLost || own.isRewind || changedAt >= since
-            if !hasLost { history.emit(.notice(.databaseRestored)) }
+            if !hasLost {
+                history.emit(.notice(.databaseRestored))
+                try AwaitedDevices(history).add(othersOf: machine, after: min(since, own.end)...own.end)
+            }
         }
-        if hasLost { return try history.tell(.databaseRestored) }
-        guard let start = try doubted.filter({ !earlier.contains($0) }).map(\.lowerBound).min() else { return }
-        try AwaitedDevices(history).add(Restores.otherDevices(machine), since: start)
-    }
-
-    private static func otherDevices(_ machine: DeviceMachine?) -> [DeviceID] {
-        guard let session = machine?.encryption, session.isListed else { return [] }
-        return session.keys.ownChain.readers.map(\.id).filter { $0 != session.keys.own.device }
+        if hasLost { try history.tell(.databaseRestored) }
     }
 
     /// Call it when the account's devices have changed, and when a message of a lost time has come.
@@ -139,7 +134,7 @@ package struct Restores {
         let new: [Known] = try named.prefix(Restores.knownMax).filter { !ends.contains($0.end) }.map(judged)
         guard !new.isEmpty else { return false }
         try history.setValue(Array((known + new).suffix(Restores.knownMax)), named: Restores.knownName)
-        try PastBlocks(history).tellOwnDevices(evenIfEmpty: !Restores.otherDevices(machine).isEmpty)
+        try PastBlocks(history).tellOwnDevices()
         var hasLost: Bool = false
         for time in new {
             guard let doubted = time.doubted else { continue }
@@ -153,6 +148,7 @@ package struct Restores {
             hasLost =
                 try hasLost || choice.hasLost || isGuess && Resends(history).hasOneTick(before: doubted.lowerBound)
         }
+        try AwaitedDevices(history).tellReturn(of: machine)
         try DeletedReaders(history).doubtAwaited {
             Address($0).flatMap { machine?.encryption.keys.members(of: $0) } != nil
         }

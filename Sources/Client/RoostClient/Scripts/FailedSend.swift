@@ -1,7 +1,8 @@
 import Foundation
 
 extension RoostClient {
-    /// A text, a file or a change that this device had accepted, and that has not reached its readers.
+    /// A text, a file or a change that this device had accepted, and that has not reached its readers. Also
+    /// a message of another own device that a restore has lost.
     public struct FailedSend: Identifiable, Codable, Equatable, Sendable, CustomStringConvertible {
         /// Names the failure.
         public let id: String

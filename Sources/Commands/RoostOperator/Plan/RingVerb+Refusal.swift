@@ -25,6 +25,7 @@ extension RingVerb {
             "Add another node first: roost add NODE\(suffix). To keep the leaving nodes: roost rebalance abort\(suffix)"
         case "NOTHING_LOST":
             "Every slot still has a majority. To remove the node without loss: roost forget \(subject)\(suffix)"
+        case "NOTHING_TO_ABORT": "To stop a division into islands: roost rebalance islands 1\(suffix)"
         case "TOO_MANY_CHANGES": "Run this command again in a few seconds."
         case "UNAVAILABLE":
             "Run this command again when roost status\(suffix) shows that the voters serve."

@@ -120,6 +120,10 @@ struct RebalanceCommand: AsyncParsableCommand {
         @OptionGroup var node: NodeOption
         @OptionGroup var options: ChangeOptions
 
+        func validate() throws {
+            guard count > 0 else { throw ValidationError("a ring has at least 1 island") }
+        }
+
         func run() async throws {
             try await RingChanger(node: node, options: options).run(.islands(count))
         }

@@ -32,7 +32,7 @@ public struct NodeSettings: Equatable, Sendable {
     public var loops = NodeSettings.defaultLoops(cores: System.coreCount)
 
     /// All but two of the cores that the process may use: those run the log, files and password hashing. At most 12,
-    /// because all loops share one log thread, which needs about a tenth of their time.
+    /// because all loops share one log thread, which an estimated 10 to 18 of them fill.
     public static func defaultLoops(cores: Int) -> Int { min(max(cores - 2, 1), 12) }
     /// How long an event loop with many active clients lets frames gather; 0 for not at all.
     public var pollIntervalMilliseconds = 1

@@ -35,7 +35,7 @@ public struct ScenarioRun {
     }
 
     /// Runs the scenario to its end.
-    public mutating func run() -> Simulation.Report {
+    public mutating func run() -> SimulationReport {
         simulation.begin()
         if simulation.violations.isEmpty {
             for place in simulation.people.indices { simulation.people[place].isResting = true }

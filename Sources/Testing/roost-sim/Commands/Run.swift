@@ -136,7 +136,7 @@ struct Run: AsyncParsableCommand {
         var losses: Int = 0
         var failed: [UInt64] = []
 
-        mutating func add(_ report: Simulation.Report) {
+        mutating func add(_ report: SimulationReport) {
             runs += 1
             events += report.events
             sent += report.sent
@@ -150,7 +150,7 @@ struct Run: AsyncParsableCommand {
         }
     }
 
-    private static func keep(_ report: Simulation.Report, in directory: String) throws {
+    private static func keep(_ report: SimulationReport, in directory: String) throws {
         try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         let line = "\(KeptSeed(report))\n"
         let name = "\(report.scenario.map { "\($0)-" } ?? "")\(report.seed).seed"
@@ -165,7 +165,7 @@ struct Run: AsyncParsableCommand {
         return parsed
     }
 
-    private func show(_ report: Simulation.Report, isLong: Bool) {
+    private func show(_ report: SimulationReport, isLong: Bool) {
         let hash = String(report.traceHash, radix: 16)
         Output.line(
             """

@@ -96,7 +96,7 @@ import Testing
         }
     }
 
-    @Test func `a node uses half of its cores for event loops, one to eight`() {
+    @Test func `a node uses all cores but two for event loops, one to twelve`() {
         #expect([1, 2, 3, 4, 8, 16, 128].map(NodeSettings.defaultLoops) == [1, 1, 1, 2, 6, 12, 12])
     }
 

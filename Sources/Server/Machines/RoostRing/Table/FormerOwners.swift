@@ -22,6 +22,12 @@ public struct FormerOwners: Equatable, Sendable {
         }
     }
 
+    /// Notes nodes that turn out to have data of a slot.
+    public mutating func note(_ found: Owners, of slot: Slot) {
+        let known: [NodeID] = nodes[slot]?.filter { !found.contains($0) } ?? []
+        nodes[slot] = Array((found.current + known).prefix(Owners.countMax))
+    }
+
     /// The former owners of a slot; `nil` if none are known.
     public func owners(of slot: Slot) -> Owners? {
         nodes[slot].map { Owners($0) }

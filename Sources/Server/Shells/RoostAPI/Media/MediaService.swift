@@ -28,8 +28,9 @@ public protocol MediaService: Sendable {
 
     /// Asks the owners of a file. Returns once the goal is reached or out of reach, within `timeout`.
     ///
-    /// Files follow a change of the ring later than messages do. So former owners are asked as well: for bytes that no
-    /// owner has, and by each claim of an upload. Their answers are in the result, but form no quorum.
+    /// Files follow a change of the ring later than messages do. So former owners are asked as well: for a file that no
+    /// owner has, to read or delete it, and by each claim of an upload. Their answers are in the result, but form no
+    /// quorum.
     /// - Parameters:
     ///   - request: the request for each owner.
     ///   - body: the bytes to write; empty for most requests.

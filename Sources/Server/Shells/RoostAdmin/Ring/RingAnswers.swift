@@ -42,7 +42,8 @@ struct RingPlanAnswer: Encodable {
         switch warning {
         case .sharedZone(let slots): "\(slots) slots would have two owners in the same zone"
         case .fewerIslands(let count):
-            "islands that lack members or zones would become part of others, and their number would fall to \(count)"
+            "islands that lack members or zones would become part of others, and their number would fall to \(count)."
+                + " Afterwards `roost rebalance islands` can divide the ring anew"
         case .fewCopies(1): "there would be only one copy of all data: a lost disk would lose messages"
         case .fewCopies(let copies):
             "there would be only \(copies) copies of all data: the failure of one node would stop slots"

@@ -190,43 +190,42 @@ final class MediaGateway: MediaService, @unchecked Sendable {
                 Request(head: request, body: body), slot: slot, goal: goal, for: caller, without: excluded,
                 preferring: node, timeout: timeout, now: .now, into: &actions)
         }
-        if case .delete = request {
-            let ended: CallResult<MediaReply> = await askOthers(request, after: result, timeout: timeout)
-            if ended.end == .reached { bucket?.add(.delete(file, expired: nil)) }
-            return ended
-        }
-        // After a change of the ring, the bytes may still be with the previous owners.
-        if case .claim = request {
+        switch request {
+        case .delete:
+            var result: CallResult<MediaReply> = result
+            if let holders = await search(for: file, after: result)?.holders {
+                // Their records take the deletion to the owners.
+                let late: CallResult<MediaReply> = await askBriefly(request, of: holders)
+                if late.end != .reached || !late.accepted.isEmpty { result = late }
+            }
+            if result.end == .reached { bucket?.add(.delete(file, expired: nil)) }
+            return result
+        case .claim:
+            // After a change of the ring, the bytes may still be with the previous owners.
             guard let nodes = await formerOwners(of: file) else { return result }
-            let former = await ask(
-                request, of: nodes, goal: .answers(grace: .milliseconds(100)), timeout: min(timeout, .seconds(1)))
-            return result.adding(former)
-        }
-        guard result.end == .refused, request.isForReaders else { return result }
-        if let nodes = await formerOwners(of: file) {
+            return result.adding(await askBriefly(request, of: nodes))
+        case .find where result.isGone:
+            guard let search = await search(for: file, after: result), search.isKept, let holders = search.holders
+            else { return result }
+            // The reads that follow go there without a search.
+            loop.execute { [self] in if let ring { former.note(holders, of: ring.slotCount.slot(of: "\(file)")) } }
+            return await ask(request, of: holders, timeout: timeout)
+        default:
+            guard result.end == .refused, request.isForReaders else { return result }
+            guard let nodes = await formerOwners(of: file) else { return result }
             let former = await ask(request, of: nodes, timeout: timeout)
-            if former.end == .reached { return former }
+            return former.end == .reached ? former : result
         }
-        // No node has the bytes of a file in a bucket.
-        if case .read = request, filesMove { return result }
-        return await askOthers(request, after: result, timeout: timeout)
     }
 
-    /// Asks all other nodes if the owners have refused. A slot can change all its owners before a file follows, and this
-    /// node may not have seen that. A deletion goes to each that has the file.
-    private func askOthers(_ request: MediaRequest, after result: CallResult<MediaReply>, timeout: TimeSpan) async
-        -> CallResult<MediaReply>
-    {
-        guard result.end == .refused, let owners = result.owners else { return result }
-        let others: [NodeID] = await linkedNodes().filter { !owners.contains($0) }
-        var found: [CallResult<MediaReply>.Vote] = []
-        for start in stride(from: 0, to: others.count, by: Owners.countMax)
-        where found.isEmpty || !request.isForReaders {
-            let nodes: Owners = Owners(Array(others[start...].prefix(Owners.countMax)))
-            let goal: CallGoal = .answers(grace: .milliseconds(100))
-            found += await ask(request, of: nodes, goal: goal, timeout: min(timeout, .seconds(1))).accepted
-        }
-        return found.isEmpty ? result : CallResult(.reached, of: owners, accepted: found)
+    private func search(for file: FileID, after result: CallResult<MediaReply>) async -> FileSearch? {
+        guard result.end == .refused, result.isGone, let owners = result.owners else { return nil }
+        return await FileSearch(for: file, besides: owners, through: self)
+    }
+
+    /// Asks nodes that may be gone, all at once.
+    func askBriefly(_ request: MediaRequest, of nodes: Owners) async -> CallResult<MediaReply> {
+        await ask(request, of: nodes, goal: .answers(grace: .milliseconds(100)), timeout: .seconds(1))
     }
 
     var filesMove: Bool { bucket != nil }
