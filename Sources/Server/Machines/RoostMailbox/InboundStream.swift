@@ -44,8 +44,7 @@ public struct InboundStream: Equatable, Sendable {
     var isUnchecked = false
     /// The highest number ever received here.
     public internal(set) var top: StreamNumber = 0
-    /// One entry for each device that has acked something above the floor at that time, and one for each other
-    /// `StreamReader` with a mark.
+    /// One entry for each device that has acked something, and one for each other `StreamReader` with a mark.
     public internal(set) var watermarks: [Watermark] = []
     /// The messages that some device has not stored, by number. Numbers may be missing that only other replicas have.
     public internal(set) var pending: [PendingMessage] = []
@@ -104,7 +103,8 @@ public struct InboundStream: Equatable, Sendable {
 
     /// Raises a reader's watermark. Returns false if the reader was that far already.
     mutating func raise(_ reader: StreamReader, to upTo: StreamNumber, freed: inout FreedSpace) -> Bool {
-        guard upTo > progress(of: reader) else { return false }
+        // Also below the floor: an older mark of missed messages may still come, and only this one refutes it.
+        guard upTo > mark(of: reader) else { return false }
         switch reader {
         case .person: break
         case .missed: missedUpTo = max(missedUpTo, upTo)

@@ -64,8 +64,8 @@ package struct CopiesCheck {
     /// The first thing on a disk that should be gone; `nil` if there is none. By then the devices have stored all
     /// messages.
     var uncleanDisk: String? {
-        // Messages that non-members write to a group are neither sent nor dropped.
-        for node in nodes where node.isUp && node.shard.counts.strayMessages == 0 {
+        // Those of non-members, and those behind a hostile client's gap, may wait. `ProgressCheck` allows no others.
+        for node in nodes where node.isUp && node.shard.counts.pendingMessages == 0 {
             guard node.disk.cleaning == nil else { return "n\(node.index) has not emptied a segment" }
             let (messages, all) = node.disk.log.sealedBytes
             guard messages * 100 > all * Self.deadPercentMax else { continue }

@@ -73,6 +73,15 @@ import Testing
         #expect(try #require(next(for: tablet, in: mailbox)) == (11, lostFrom: 0))
     }
 
+    @Test mutating func `an ack behind the mark of deleted messages refutes an older mark of missed ones`() {
+        let marks: [(StreamReader, StreamNumber)] = [(.deleted, 4), (.device(tablet), 4), (.missed(tablet), 2)]
+        for (reader, upTo) in marks {
+            _ = mailbox.acknowledge(key, from: sender, by: reader, upTo: upTo, freed: &freed)
+        }
+        #expect(mailbox.streams[key]?.hasMissed(tablet) == false)
+        #expect(mailbox.streams[key]?.lostEnd(key, for: tablet) == nil)
+    }
+
     @Test mutating func `a device that has missed the end of a stream has it in its backlog`() {
         append(1...8, on: key)
         store(8, by: phone, on: key)

@@ -91,7 +91,7 @@ extension AccountEntry {
         if let state = register?.durable, state != RegisterState() { records.append(.register(key: address, state)) }
         for (key, stream) in mailbox.streams.elements {
             records += stream.lost.map { .lost(of: address, key, from: stream.sender, $0) }
-            // A device's mark would not rise if the mark of deleted messages were there already.
+            // In release 0.7, a device's mark would not rise behind the mark of deleted messages.
             let marks: [InboundStream.Watermark] = stream.watermarks
             for mark in marks.filter({ $0.reader != .deleted }) + marks.filter({ $0.reader == .deleted }) {
                 records.append(record(key, from: stream.sender, by: mark.reader, upTo: mark.upTo))
