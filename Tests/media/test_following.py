@@ -1,5 +1,6 @@
 """Files are used before they have followed a change of the ring."""
 
+import shutil
 import signal
 import urllib.parse
 
@@ -33,6 +34,10 @@ def test_a_file_that_is_still_with_a_former_owner_can_be_read_and_deleted(start_
     gateway.kill(signal.SIGTERM)
     start(gateway)
     wait_for("the links", lambda: all(file.get(gateway).body == file.content for file in files), 0.5)
+    # No limit makes a node refuse files on a nearly empty disk.
+    disk = shutil.disk_usage(old.folder)
+    if full == 5 and disk.free < 0.89 * disk.total:
+        assert not any(file.is_whole_at(node) for file in files for node in new)
     if full == 1:
         wait_for("the copies", lambda: all(any(file.is_whole_at(node) for node in new) for file in files))
     for file in files:

@@ -342,6 +342,6 @@ scenario("sending again: a device that has followed a restore is no longer await
     same(alice.device.state.self.awaitedDevices?.map(({ device }) => device), [laptop.account.device]);
     await restore(laptop);
     await until("the laptop is heard of", () => alice.device.state.self.awaitedDevices?.length === 0);
-    const signAt = laptop.sends.findLastIndex(({ to }) => to === alice.name);
-    same(laptop.sends.findLastIndex(({ to }) => to === bob.name) < signAt, true, "the copy leaves first");
+    const chats = laptop.sends.map(({ to }) => to);
+    same(chats.lastIndexOf(bob.name) < chats.lastIndexOf(alice.name), true, "the copy leaves first");
 });

@@ -92,6 +92,12 @@ struct AccountWatch {
         try Restores(history).markOrphans(client.machine, logins: logins)
     }
 
+    /// The same at the end of a step, if that has changed the own chain or brought a message of a lost time.
+    static func markOrphans(in history: History, of client: isolated RoostClient, sinceHead head: [UInt8]?) throws {
+        guard history.effects.mayHaveOrphans || head != client.machine?.encryption.keys.ownChain.head else { return }
+        try markOrphans(in: history, of: client)
+    }
+
     /// Gives this connection's first question up to two seconds, because the program may exit next.
     static func settle(_ client: isolated RoostClient) async {
         for _ in 0..<400 {

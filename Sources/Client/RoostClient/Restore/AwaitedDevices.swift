@@ -13,6 +13,7 @@ package struct AwaitedDevices {
     }
 
     private static let name: String = "awaitedDevices"
+    private static let debtName: String = "owesReturn"
     private static let countMax: Int = 256
 
     private let history: History
@@ -26,9 +27,15 @@ package struct AwaitedDevices {
         return session.keys.ownChain.readers.map(\.id).filter { $0 != session.keys.own.device }
     }
 
-    /// Tells the other devices not to await this one, unless it still has copies to send.
+    func oweReturn() throws { try history.setValue(true, named: AwaitedDevices.debtName) }
+
+    /// Tells the other devices not to await this one, once it has no more copies to send.
     func tellReturn(of machine: DeviceMachine?) throws {
-        guard machine?.encryption.repeatCount == 0, !AwaitedDevices.others(of: machine).isEmpty else { return }
+        guard try history.value(Bool.self, named: AwaitedDevices.debtName) == true,
+            machine?.encryption.repeatCount == 0
+        else { return }
+        try history.setValue(false, named: AwaitedDevices.debtName)
+        guard !AwaitedDevices.others(of: machine).isEmpty else { return }
         try history.write(.blocks(BlockTimes()), to: history.user)
     }
 

@@ -74,6 +74,8 @@ package struct Restores {
         // Nodes of release 0.7 name only the own home.
         let named: [Known] = welcome.lostTimes.isEmpty ? [own] : welcome.lostTimes.map(Known.init)
         machine?.blockedTimes = try PastBlocks(history).times()
+        // After a move, the devices may have followed the new home's restore long ago.
+        let isNews: Bool = try !known.contains { $0.end == own.end }
         var hasLost: Bool = try sendAgain(after: named, &machine)
         if own.end > 0, try lostTime?.upperBound != own.end {
             try history.setValue(own.start...own.end, named: Restores.ownName)
@@ -85,8 +87,8 @@ package struct Restores {
             let changedAt: Int64 = try history.value(Int64.self, named: Restores.changeName) ?? .max
             let since: Int64 = try known.first { $0.end == own.end }?.doubted?.lowerBound ?? own.start
             hasLost = hasLost || own.isRewind || changedAt >= since
-            if !hasLost {
-                history.emit(.notice(.databaseRestored))
+            if !hasLost { history.emit(.notice(.databaseRestored)) }
+            if !hasLost, isNews {
                 try AwaitedDevices(history).add(othersOf: machine, after: min(since, own.end)...own.end)
             }
         }
@@ -148,7 +150,7 @@ package struct Restores {
             hasLost =
                 try hasLost || choice.hasLost || isGuess && Resends(history).hasOneTick(before: doubted.lowerBound)
         }
-        try AwaitedDevices(history).tellReturn(of: machine)
+        try AwaitedDevices(history).oweReturn()
         try DeletedReaders(history).doubtAwaited {
             Address($0).flatMap { machine?.encryption.keys.members(of: $0) } != nil
         }

@@ -19,17 +19,10 @@ extension RoostClient {
                 if machine == nil, login.device != nil { machine = try restoreMachine(from: history) }
                 let step = Step(history)
                 let head: [UInt8]? = machine?.encryption.keys.ownChain.head
-                let hadCopies: Bool = repeatCount > 0
                 let value = try body(step)
                 isMachineAhead = true
                 try exchangeWithMachine(in: step)
-                if hadCopies, repeatCount == 0 {
-                    try AwaitedDevices(history).tellReturn(of: machine)
-                    try exchangeWithMachine(in: step)
-                }
-                if history.effects.mayHaveOrphans || head != machine?.encryption.keys.ownChain.head {
-                    try AccountWatch.markOrphans(in: history, of: self)
-                }
+                try AccountWatch.markOrphans(in: history, of: self, sinceHead: head)
                 return (value, step)
             }
         } catch {
@@ -108,6 +101,7 @@ extension RoostClient {
             history.effects.opened = []
             history.effects.removed = []
             history.effects.forgotten = []
+            try AwaitedDevices(history).tellReturn(of: machine)
             try history.handOver(to: &machine, now: now)
             guard let result = machine?.takeStep() else { break }
             for record in result.records {

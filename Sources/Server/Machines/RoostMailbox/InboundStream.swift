@@ -67,7 +67,8 @@ public struct InboundStream: Equatable, Sendable {
     /// Everything up to this number is deleted or was never meant for this mailbox.
     public var goneUpTo: StreamNumber { max(floor, skippedUpTo) }
 
-    func mark(of reader: StreamReader) -> StreamNumber {
+    /// The reader's own mark, without the floor; 0 for none.
+    public func mark(of reader: StreamReader) -> StreamNumber {
         for watermark in watermarks where watermark.reader == reader { return watermark.upTo }
         return 0
     }

@@ -167,8 +167,10 @@ extension AccountEntry {
         let gone: [StreamReader] = isDigest ? [] : [.deleted]
         for reader in [.skipped] + behind.flatMap({ [.missed($0), .device($0)] }) + gone + [.person]
             + mailbox.devices.filter({ !behind.contains($0) }).map({ .device($0) })
-        where stream.progress(of: reader) > 0 {
-            copy.watermarks.append(.init(by: reader, upTo: stream.progress(of: reader)))
+        {
+            // The floor is no ack of a device. A digest has it there, because it lacks the mark of deleted messages.
+            let upTo: StreamNumber = isDigest ? stream.progress(of: reader) : stream.mark(of: reader)
+            if upTo > 0 { copy.watermarks.append(.init(by: reader, upTo: upTo)) }
         }
         let fullyAcked = isDigest ? stream.fullyAckedUpTo : 0
         let passed = stream.isOfGroup ? max(fullyAcked, stream.goneUpTo) : 0

@@ -193,18 +193,21 @@ final class MediaGateway: MediaService, @unchecked Sendable {
         switch request {
         case .delete:
             var result: CallResult<MediaReply> = result
-            if let holders = await search(for: file, after: result)?.holders {
+            if result.isGone, let holders = await search(for: file, after: result)?.holders {
                 // Their records take the deletion to the owners.
                 let late: CallResult<MediaReply> = await askBriefly(request, of: holders)
-                if late.end != .reached || !late.accepted.isEmpty { result = late }
+                if late.end != .reached || late.hasFailure { return CallResult(.timedOut) }
+                if !late.accepted.isEmpty { result = late }
             }
             if result.end == .reached { bucket?.add(.delete(file, expired: nil)) }
             return result
         case .claim:
             // After a change of the ring, the bytes may still be with the previous owners.
             guard let nodes = await formerOwners(of: file) else { return result }
-            return result.adding(await askBriefly(request, of: nodes))
-        case .find where result.isGone:
+            let former = await ask(
+                request, of: nodes, goal: .answers(grace: .milliseconds(100)), timeout: min(timeout, .seconds(1)))
+            return result.adding(former)
+        case .find:
             guard let search = await search(for: file, after: result), search.isKept, let holders = search.holders
             else { return result }
             // The reads that follow go there without a search.
@@ -219,13 +222,13 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     }
 
     private func search(for file: FileID, after result: CallResult<MediaReply>) async -> FileSearch? {
-        guard result.end == .refused, result.isGone, let owners = result.owners else { return nil }
+        guard result.end == .refused, let owners = result.owners else { return nil }
         return await FileSearch(for: file, besides: owners, through: self)
     }
 
     /// Asks nodes that may be gone, all at once.
     func askBriefly(_ request: MediaRequest, of nodes: Owners) async -> CallResult<MediaReply> {
-        await ask(request, of: nodes, goal: .answers(grace: .milliseconds(100)), timeout: .seconds(1))
+        await ask(request, of: nodes, goal: .answers(grace: .seconds(1)), timeout: .seconds(1))
     }
 
     var filesMove: Bool { bucket != nil }
@@ -394,6 +397,9 @@ extension MediaRequest {
 }
 
 extension CallResult<MediaReply> {
+    /// Whether a node has refused although it may have the file.
+    fileprivate var hasFailure: Bool { refused.contains { $0.answer.answer != .refused(.gone) } }
+
     /// Adds the answers of former owners. Ignores those that do not know the upload.
     fileprivate func adding(_ former: CallResult<MediaReply>) -> CallResult<MediaReply> {
         CallResult(
