@@ -48,6 +48,9 @@ export async function takeRecovery(state, recovery) {
     for (const name of renewed) if (!state.people.get(name)?.verified) tellOfIdentity(state, name, false);
     const beforeMs = BigInt(Math.round(state.nowMs + state.self.clockMs));
     for (const name of witnesses) write(state, name, { type: "latest request", beforeMs });
+    // No device has saved since a restore, so none may have sent its lost messages again.
+    const [lostSinceMs, restoredAtMs = 0] = state.self.lostMs ?? [];
+    if (savedAtMs > 0 && restoredAtMs > savedAtMs) state.changeSelf({ isRestoreNew: true, lostSinceMs });
     recoverBlocks(state, contents, blocked, savedAtMs);
     followBlocks(state, blocked, Number(beforeMs));
 }

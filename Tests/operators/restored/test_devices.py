@@ -11,6 +11,7 @@ import pytest
 
 from harness import build
 from harness.follower import Follower
+from harness.operating import finish
 from operators.restoring.case import admin
 from released.requesting import data_of
 from released.samples.stage import PASSWORD
@@ -136,6 +137,21 @@ def test_a_device_that_was_away_is_told_unless_the_author_returns(service, retur
     bob.enter(f"/remove-device {device}", PASSWORD)
     write(bob, "bob", "Removed")
     assert bob.printed().count("was restored from") == (not returns)
+
+
+def test_a_recovered_device_hears_of_a_restore_behind_its_chat_backup(service):
+    _, bob, laptop = meet(service)
+    for terminal in bob, laptop:
+        terminal.leave()
+    code = finish(*service.command("recovery", "new", "--password", PASSWORD, device="bob")).stdout.splitlines()[0]
+    save(service)
+    restore(service)
+    login = "--user", "bob", "--password", PASSWORD, "--node", service.nodes[0].url
+    command = service.command("recovery", "use", "--remove-others", *login, device="bob-new")
+    used = subprocess.run(command, input=code, capture_output=True, text=True, check=True)
+    new = Terminal(service, "bob-new")
+    write(new, "bob", "Back")
+    assert "was restored from" in used.stderr + new.printed()
 
 
 def test_a_script_hears_of_the_lost_message_of_another_device(service):

@@ -90,12 +90,15 @@ public struct KeyStore: Equatable, Sendable {
     }
 
     /// Everything that was sent before the connection has arrived. Forgets removed devices and old prekeys.
-    public mutating func drained(now: WallTime) {
-        prekeys.deleteOld(now: now)
-        for (user, contact) in contacts where contact.hasRemoved { self[user].forgetRemoved() }
+    /// What the `waiting` people have sent is not opened yet, and may need them.
+    public mutating func drained(now: WallTime, waiting: Set<UserName> = []) {
+        if waiting.isEmpty { prekeys.deleteOld(now: now) }
+        for (user, contact) in contacts where contact.hasRemoved && !waiting.contains(user) {
+            self[user].forgetRemoved()
+        }
         // Devices of this account also forward the keys of people whose chain was never fetched.
         for writer in senderKeys.keys where contacts[writer.user]?.chain.keys(of: writer.device) == nil {
-            if contacts[writer.user] != nil { self[writer] = SenderKeys() }
+            if contacts[writer.user] != nil, !waiting.contains(writer.user) { self[writer] = SenderKeys() }
         }
     }
 

@@ -21,6 +21,13 @@ struct GroupItem: Equatable, Sendable {
         }
     }
 
+    var sender: UserName {
+        switch kind {
+        case .news(let news): news.author
+        case .message(let incoming): incoming.place.from
+        }
+    }
+
     var news: GroupNews? {
         if case .news(let news) = kind { news } else { nil }
     }
