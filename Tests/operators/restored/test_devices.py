@@ -143,7 +143,7 @@ def test_a_recovered_device_hears_of_a_restore_behind_its_chat_backup(service):
     _, bob, laptop = meet(service)
     for terminal in bob, laptop:
         terminal.leave()
-    code = finish(*service.command("recovery", "new", "--password", PASSWORD, device="bob")).stdout.splitlines()[0]
+    code = finish(*service.command("recovery", "new", "--password", PASSWORD, device="bob")).stdout.split("\n")[0]
     save(service)
     restore(service)
     login = "--user", "bob", "--password", PASSWORD, "--node", service.nodes[0].url

@@ -34,7 +34,7 @@ package struct AwaitedDevices {
         guard try history.value(Bool.self, named: AwaitedDevices.debtName) == true,
             machine?.encryption.repeatCount == 0
         else { return }
-        try history.setValue(false, named: AwaitedDevices.debtName)
+        try history.setValue(nil, named: AwaitedDevices.debtName)
         guard !AwaitedDevices.others(of: machine).isEmpty else { return }
         try history.write(.blocks(BlockTimes()), to: history.user)
     }

@@ -127,7 +127,9 @@ public struct EncryptedSession: Equatable, Sendable {
 
     /// The backlog has arrived.
     public mutating func drained(now: WallTime, random: inout some Randomness) -> [Action] {
-        forgetOld(now: now, waiting: Set(groupItems.values.joined().map(\.sender)))
+        let unopened: [UserName] = unread.filter { $0.message == nil }.map(\.incoming.place.from)
+            .filter { people[$0]?.hasNewIdentity != true }
+        forgetOld(now: now, waiting: Set(groupItems.values.joined().map(\.sender) + unopened))
         beginChecks()
         // A later try than this was planned by a clock that has been set back since.
         let latest = now + UnreadMessage.pause

@@ -114,7 +114,7 @@ package struct AccountTable: Sendable {
         switch mark {
         case .watermark(_, let key, let reader):
             guard let stream = entries.values[place].mailbox.streams[key] else { return nil }
-            let record = self[place].record(key, from: stream.sender, by: reader, upTo: stream.progress(of: reader))
+            let record = self[place].record(key, from: stream.sender, by: reader, upTo: stream.mark(of: reader))
             return (record, self[place].slot)
         case .receipt(let user, let key, let reader):
             guard let receipt = entries.values[place].mailbox.receipts.entries[.init(stream: key, reader: reader)]
