@@ -49,8 +49,8 @@ export async function takeRecovery(state, recovery) {
     const beforeMs = BigInt(Math.round(state.nowMs + state.self.clockMs));
     for (const name of witnesses) write(state, name, { type: "latest request", beforeMs });
     // No device has saved since a restore, so none may have sent its lost messages again.
-    const lost = savedAtMs > 0 && state.self.doubtedMs?.find(([, endMs]) => endMs > savedAtMs);
-    if (lost) state.changeSelf({ isRestoreNew: true, lostSinceMs: lost[0] });
+    const time = savedAtMs > 0 && state.self.doubtedMs?.find(([, endMs]) => endMs > savedAtMs);
+    if (time) state.changeSelf({ isRestoreNew: true, lostSinceMs: time[0] });
     recoverBlocks(state, contents, blocked, savedAtMs);
     followBlocks(state, blocked, Number(beforeMs));
 }

@@ -127,9 +127,7 @@ public struct EncryptedSession: Equatable, Sendable {
 
     /// The backlog has arrived.
     public mutating func drained(now: WallTime, random: inout some Randomness) -> [Action] {
-        let unopened: [UserName] = unread.filter { $0.message == nil }.map(\.incoming.place.from)
-            .filter { people[$0]?.hasNewIdentity != true }
-        forgetOld(now: now, waiting: Set(groupItems.values.joined().map(\.sender) + unopened))
+        forgetOld(now: now, waiting: Set(groupItems.values.joined().map(\.sender)))
         beginChecks()
         // A later try than this was planned by a clock that has been set back since.
         let latest = now + UnreadMessage.pause
