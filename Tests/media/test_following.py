@@ -1,5 +1,7 @@
 """Files are used before they have followed a change of the ring."""
 
+import hashlib
+import json
 import shutil
 import signal
 import urllib.parse
@@ -8,7 +10,7 @@ import pytest
 
 from harness.http_client import request
 from harness.nodes import Node, register
-from harness.operating import run
+from harness.operating import admin_request, run
 from harness.waiting import wait_for
 
 from .stored import overview, start, upload
@@ -40,6 +42,10 @@ def test_a_file_that_is_still_with_a_former_owner_can_be_read_and_deleted(start_
         assert not any(file.is_whole_at(node) for file in files for node in new)
     if full == 1:
         wait_for("the copies", lambda: all(any(file.is_whole_at(node) for node in new) for file in files))
+    ring = json.loads(admin_request(old, "/admin/v1/ring"))["slots"]
     for file in files:
-        assert request("DELETE", f"{gateway.url}/v1/media/{file.id}", token=token).status == 204
+        status = request("DELETE", f"{gateway.url}/v1/media/{file.id}", token=token).status
+        # Where the first node is still an owner, it deletes the file, and a majority answers that there is none.
+        is_outvoted = full == 5 and "n0" in ring[hashlib.sha256(file.id.encode()).digest()[0] >> 5]
+        assert status in ((204, 404) if is_outvoted else (204,))
     assert {file.get(node).status for file in files for node in (gateway, old)} == {404}
