@@ -11,7 +11,7 @@ package struct EpochChain: Sendable {
     /// The record of the current ring.
     var record: EpochRecord? { ring.flatMap { records[$0.epoch] } }
 
-    var wasDivided: Bool { records.values.contains { $0.members.contains { $0.island > 0 } } }
+    var wasDivided: Bool { records.values.contains(where: \.hasIslands) }
 
     /// The record of an epoch; `nil` if no node has adopted it.
     func record(of epoch: Epoch) -> EpochRecord? { records[epoch] }

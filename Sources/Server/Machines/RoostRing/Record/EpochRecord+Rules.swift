@@ -19,7 +19,7 @@ extension EpochRecord {
     /// it.
     static func electorate(of members: [Member]) -> [Member] {
         let fullMembers = members.filter { $0.standing == .member }
-        return fullMembers.isEmpty ? members.filter { $0.standing != .leaving } : fullMembers
+        return fullMembers.isEmpty ? members.staying : fullMembers
     }
 
     /// Chooses the voters among the eligible members, by id. Each zone gets one voter before any gets a second, so that

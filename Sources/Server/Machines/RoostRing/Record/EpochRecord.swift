@@ -39,7 +39,7 @@ public struct EpochRecord: Equatable, Sendable {
     /// The islands of the members that stay.
     public var islands: Islands { Islands(of: members.staying) }
 
-    var hasIslands: Bool { members.contains { $0.island > 0 } }
+    package var hasIslands: Bool { members.contains { $0.island > 0 } }
 
     /// The version of a slot; `nil` if the ring has no such slot.
     public func version(of slot: Slot) -> SlotVersion? {

@@ -35,7 +35,7 @@ public struct Region: Equatable, Sendable {
 
     /// The entry for the cluster of a record.
     public init(_ record: EpochRecord, name: String) {
-        let seeds: [String] = record.members.filter { $0.standing != .leaving }.prefix(Region.seedsMax).map(\.address)
+        let seeds: [String] = record.members.staying.prefix(Region.seedsMax).map(\.address)
         self.init(id: record.clusterID, name: name, slotCount: record.slotCount, seeds: seeds, origin: record.origin)
     }
 

@@ -62,8 +62,8 @@ struct AvatarKeeping: Sendable {
 }
 
 extension CallResult where Answer == MediaReply {
-    /// What the owners that have a file know of it together.
-    fileprivate var record: StoredFile? {
+    /// What the nodes that have a file know of it together.
+    package var record: StoredFile? {
         var merged: StoredFile?
         for vote in accepted {
             guard case .file(var record) = vote.answer.answer else { continue }

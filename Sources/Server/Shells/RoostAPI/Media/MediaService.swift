@@ -26,7 +26,7 @@ public protocol MediaService: Sendable {
     /// The limits that clients are told.
     var limits: MediaLimits { get }
 
-    /// Asks the owners of a file. Returns once the goal is reached or out of reach, within `timeout`.
+    /// Asks the owners of a file. Returns once the goal is reached or out of reach.
     ///
     /// Files follow a change of the ring later than messages do. So former owners are asked as well: for a file that no
     /// owner has, to read or delete it, and by each claim of an upload. Their answers are in the result, but form no
@@ -36,7 +36,7 @@ public protocol MediaService: Sendable {
     ///   - body: the bytes to write; empty for most requests.
     ///   - goal: the answers that are needed.
     ///   - excluded: owners that are not asked. They count as if they had refused.
-    ///   - timeout: the longest wait.
+    ///   - timeout: the longest wait for the owners. A question to other nodes can take as long again, and 2 s more.
     /// - Returns: the answers so far.
     func ask(
         _ request: MediaRequest, body: ByteBuffer, goal: CallGoal, without excluded: [NodeID], timeout: TimeSpan

@@ -27,15 +27,11 @@ struct FileSearch: Sendable {
             for await votes in group { all += votes }
             return all
         }
-        var merged: StoredFile?
-        var others: [NodeID] = []
-        for (node, reply) in votes {
-            guard case .file(var record) = reply.answer, record.isRecord(of: file) else { continue }
-            if let merged { record.merge(merged) }
-            merged = record
-            if !owners.contains(node) { others.append(node) }
+        let found: [Vote] = votes.filter {
+            if case .file(let record) = $0.answer.answer { record.isRecord(of: file) } else { false }
         }
+        let others: [NodeID] = found.map(\.owner).filter { !owners.contains($0) }
         holders = others.isEmpty ? nil : Owners(Array(others.prefix(Owners.countMax)))
-        isKept = merged?.isKept(at: ExpiryClock.now) ?? false
+        isKept = CallResult(.reached, accepted: found).record?.isKept(at: ExpiryClock.now) ?? false
     }
 }

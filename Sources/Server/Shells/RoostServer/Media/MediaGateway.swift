@@ -185,7 +185,7 @@ final class MediaGateway: MediaService, @unchecked Sendable {
     ) async -> CallResult<MediaReply> {
         guard let file = request.file else { preconditionFailure("only a file has owners") }
         let result = await call { [self] calls, caller, actions in
-            let slot = ring?.slotCount.slot(of: file.description) ?? Slot(0)
+            let slot = ring?.slot(of: file) ?? Slot(0)
             calls.start(
                 Request(head: request, body: body), slot: slot, goal: goal, for: caller, without: excluded,
                 preferring: node, timeout: timeout, now: .now, into: &actions)
@@ -211,13 +211,13 @@ final class MediaGateway: MediaService, @unchecked Sendable {
             guard let search = await search(for: file, after: result), search.isKept, let holders = search.holders
             else { return result }
             // The reads that follow go there without a search.
-            loop.execute { [self] in if let ring { former.note(holders, of: ring.slotCount.slot(of: "\(file)")) } }
+            loop.execute { [self] in if let ring { former.note(holders, of: ring.slot(of: file)) } }
             return await ask(request, of: holders, timeout: timeout)
-        default:
-            guard result.end == .refused, request.isForReaders else { return result }
-            guard let nodes = await formerOwners(of: file) else { return result }
+        case .read, .readUpload:
+            guard result.end == .refused, let nodes = await formerOwners(of: file) else { return result }
             let former = await ask(request, of: nodes, timeout: timeout)
             return former.end == .reached ? former : result
+        case .begin, .append, .sync, .abandon, .copy, .compare, .list, .describe, .restore, .adopt: return result
         }
     }
 
@@ -261,12 +261,12 @@ final class MediaGateway: MediaService, @unchecked Sendable {
 
     /// The owners of a file; `nil` without a ring.
     func owners(of file: FileID) async -> Owners? {
-        await currentRing().map { $0.owners(of: $0.slotCount.slot(of: "\(file)")) }
+        await currentRing().map { $0.owners(of: $0.slot(of: file)) }
     }
 
     /// The latest nodes that owned a file earlier and do not own it now.
     private func formerOwners(of file: FileID) async -> Owners? {
-        await loop.value { [self] in ring.flatMap { former.owners(of: $0.slotCount.slot(of: "\(file)")) } }
+        await loop.value { [self] in ring.flatMap { former.owners(of: $0.slot(of: file)) } }
     }
 
     private func call(
@@ -385,15 +385,8 @@ extension MediaGateway: MediaPortDelegate {
     }
 }
 
-extension MediaRequest {
-    /// Whether the request reads bytes, which any node may have.
-    fileprivate var isForReaders: Bool {
-        switch self {
-        case .find, .read, .readUpload: true
-        case .begin, .claim, .append, .sync, .abandon, .delete, .copy, .compare: false
-        case .list, .describe, .restore, .adopt: false
-        }
-    }
+extension RingTable {
+    func slot(of file: FileID) -> Slot { slotCount.slot(of: file.description) }
 }
 
 extension CallResult<MediaReply> {

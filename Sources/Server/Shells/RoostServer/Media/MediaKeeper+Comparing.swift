@@ -35,7 +35,7 @@ extension MediaKeeper {
     /// Tells the other owners of a new record. A comparison follows with those that do not confirm it.
     func announce(_ file: FileID, _ record: StoredFile) async {
         guard let ring = await gateway.currentRing() else { return }
-        let slot: Slot = ring.slotCount.slot(of: file.description)
+        let slot: Slot = ring.slot(of: file)
         for owner in ring.owners(of: slot) where owner != node {
             if await ask(.copy(file, record), of: owner) == .done { continue }
             gateway.comparisons.withLock { $0.reopen(slot, with: owner) }

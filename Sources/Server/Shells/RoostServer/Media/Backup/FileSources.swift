@@ -33,7 +33,7 @@ struct FileSources: Sendable {
         for slot in slots { try requireMajority(of: Slot(slot), among: answered) }
         var lists = [[String: UInt64]](repeating: [:], count: slots.count)
         for (file, values) in digests {
-            let index = Int(slot(of: file).index)
+            let index = Int(ring.slot(of: file).index)
             if slots.contains(index) { lists[index - first][file.description] = values.reduce(0, &+) }
         }
         return lists
@@ -72,7 +72,7 @@ struct FileSources: Sendable {
             answered.append(node)
         }
         let isUnreadable: Bool = reportsDamage && merged == nil && !damaged.isEmpty
-        try requireMajority(of: slot(of: file), among: isUnreadable ? answered + damaged : answered)
+        try requireMajority(of: ring.slot(of: file), among: isUnreadable ? answered + damaged : answered)
         if isUnreadable {
             throw Denial(
                 .broken, "UNREADABLE",
@@ -101,14 +101,12 @@ struct FileSources: Sendable {
         } catch {
             throw Denial(.unavailable, "UNAVAILABLE", "cannot read a file from the media bucket: \(error)")
         }
-        try requireMajority(of: slot(of: file), among: answered)
+        try requireMajority(of: ring.slot(of: file), among: answered)
         return nil
     }
 
-    private func slot(of file: FileID) -> Slot { ring.slotCount.slot(of: file.description) }
-
     private func split(for file: FileID) -> (owners: [NodeID], others: [NodeID]) {
-        let owners: Owners = ring.owners(of: slot(of: file))
+        let owners: Owners = ring.owners(of: ring.slot(of: file))
         return (nodes.filter { owners.contains($0) }, nodes.filter { !owners.contains($0) })
     }
 
