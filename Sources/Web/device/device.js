@@ -125,7 +125,8 @@ export class Device {
         // An empty list tells the other devices not to await this one's copies any more.
         if (state.self.owesReturn && !state.drafts.all.some(({ turn }) => turn === "again")) {
             state.changeSelf({ owesReturn: undefined });
-            if (state.readers(state.user).length > 0) write(state, state.user, { type: "blocks", blocks: [] });
+            const isAwaited = state.isListed && state.readers(state.user).length > 0;
+            if (isAwaited) write(state, state.user, { type: "blocks", blocks: [] });
         }
         await announceDevices(state);
         /** @type {Action[]} */

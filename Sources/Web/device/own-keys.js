@@ -14,6 +14,8 @@ import { second } from "./state.js";
 
 /** The close code of the nodes for a removed device. */
 const removedCode = 4007;
+/** Senders wait this long for the prekey of a new device. */
+const awayMs = 10 * second;
 
 /** @param {State} state */
 export const firstEntry = async ({ own }) => makeEntry(await emptyChain(own.user), own, own.device, own.keys);
@@ -62,6 +64,7 @@ export async function checkOwnChain(state) {
         const head = headAfterAdding(chain, own.device);
         const isGenuine = head && (head === chain.heads[1] || (recovered && isSame(recovered, chain.heads[1]))
             || (linking?.answer && isSame(linking.answer, await linkAnswer(linking.code, head))));
+        if (isGenuine && linking?.answer && !state.isRecent("unanswered", awayMs)) markMissed(state);
         if (isGenuine) state.changeSelf({ standing: "listed", linking: undefined });
         else state.changeSelf({ standing: head && linking?.answer ? "forged" : "unlinked" });
         if (isGenuine && recovered) tellOfDevices(state, []);
@@ -71,6 +74,16 @@ export async function checkOwnChain(state) {
     const published = state.link.fetched.get(own.user)?.prekeys.get(own.device) ?? new Uint8Array();
     if (state.isListed && last?.uploadedAtMs && !isSame(published, last.published)) uploadPrekey(state, last);
     return renewPrekey(state);
+}
+
+/**
+ * This device was away when it was added. It had no prekey, so senders have left it out of messages that are meant
+ * for it. Each gets a line, even if another device has read it.
+ *
+ * @param {State} state
+ */
+function markMissed({ held }) {
+    for (const { id, incoming } of held.all) held.change(id, { incoming: { ...incoming, isEarly: false } });
 }
 
 /**
@@ -113,9 +126,16 @@ export function endSessions({ contacts, groups }) {
  */
 export function pollLink(state) {
     const { linking } = state.self;
-    if (!linking || linking.answer || state.nowMs > linking.endsAtMs || !state.mayRepeat("link", 2 * second)) return;
+    // The nodes keep the answer for a device that was added in time.
+    const isAdded = state.contacts.get(state.user)?.chain.devices.has(state.own.device);
+    if (!linking || linking.answer || (state.nowMs > linking.endsAtMs && !isAdded)) return;
+    if (!state.mayRepeat("link", 2 * second)) return;
     state.request("GET", "me/link", undefined, ({ answer: link }) => {
-        if (!link?.answer || link.device !== `${state.own.device}` || state.self.linking !== linking) return;
+        if (link?.device !== `${state.own.device}` || state.self.linking !== linking) return;
+        if (!link.answer) {
+            state.link.times.set("unanswered", state.nowMs);
+            return;
+        }
         state.changeSelf({ linking: { ...linking, answer: fromBase64(link.answer) } });
         fetchKeys(state, state.user);
     });

@@ -49,7 +49,9 @@ export async function takeRecovery(state, recovery) {
     const beforeMs = BigInt(Math.round(state.nowMs + state.self.clockMs));
     for (const name of witnesses) write(state, name, { type: "latest request", beforeMs });
     // No device has saved since a restore, so none may have sent its lost messages again.
-    const time = savedAtMs > 0 && state.self.doubtedMs?.find(([, endMs]) => endMs > savedAtMs);
+    // The lost time of a region that is gone ends when a device hears of it, which says nothing.
+    const time = savedAtMs > 0 && state.self.doubtedMs?.find(([, endMs]) =>
+        endMs > savedAtMs && state.self.restores?.some(({ restoredAtMs }) => restoredAtMs === endMs));
     if (time) state.changeSelf({ isRestoreNew: true, lostSinceMs: time[0] });
     recoverBlocks(state, contents, blocked, savedAtMs);
     followBlocks(state, blocked, Number(beforeMs));

@@ -9,8 +9,11 @@ import { deleteFile, uploadFile } from "./upload.js";
 /** @typedef {import("../api/api.js").Api} Api */
 /** @typedef {import("../history/database.js").Database} Database */
 
+/** No chain is longer, so the answer has only the prekeys. */
+const entriesMax = 4096;
+
 /**
- * Loads a file. If it has expired, asks its author once and throws `FILE_ASKED`.
+ * Loads a file. If it has expired, asks its author once, and throws `FILE_ASKED` while an answer can come.
  *
  * @param {Api} api
  * @param {Database} database
@@ -23,8 +26,31 @@ export async function loadFile(api, database, file, share) {
     } catch (error) {
         if (!(error instanceof Refusal && error.code === "MEDIA_GONE")) throw error;
         await share(database.change((changes) => changes.askForFile(file.id)));
-        if (!(await database.entriesWith(file.id)).some(({ fileState }) => fileState === "asked")) throw error;
-        throw new Refusal("FILE_ASKED", "the file has expired, and its sender was asked to upload it again");
+        for (const { fileState, author, origin } of await database.entriesWith(file.id)) {
+            if (fileState !== "asked") continue;
+            if (!origin || await mayAnswer(api, author, origin[0])) {
+                throw new Refusal("FILE_ASKED", "the file has expired, and its sender was asked to upload it again");
+            }
+            await share(database.change((changes) => changes.giveUpFile(file.id, author)));
+        }
+        throw error;
+    }
+}
+
+/**
+ * The nodes show a prekey only for a device that is linked and logged in.
+ *
+ * @param {Api} api
+ * @param {string} user
+ * @param {string} device
+ * @returns {Promise<boolean>}
+ */
+async function mayAnswer(api, user, device) {
+    try {
+        const { prekeys } = await api.get(`users/${encodeURIComponent(user)}/keys?from=${entriesMax}`);
+        return prekeys.some((/** @type {{ device: string }} */ one) => one.device === device);
+    } catch (error) {
+        return !(error instanceof Refusal && error.code === "UNKNOWN_USER");
     }
 }
 

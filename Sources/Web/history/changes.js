@@ -28,7 +28,7 @@ import { isBarred } from "./writers.js";
  *     (import("../session/readers.js").Answer & { atMs: number }) |
  *     { type: "identityAccepted", chat: string, reader: string } | { type: "notSentAgain", id: number, chat: string } |
  *     { type: "keepPlace", place: Place, about?: string } |
- *     { type: "read", read: any } | { type: "withdrawn", id: number } |
+ *     { type: "read", read: any } | { type: "withdrawn", id: number } | { type: "uploadAgain", file: Uint8Array } |
  *     { type: "done" | "mayBeLost", key: number }} Update
  */
 
@@ -90,6 +90,7 @@ export class Changes {
                 return undefined;
             }
             case "read": return this.store.seeElsewhere(update.read);
+            case "uploadAgain": return this.store.addTask({ file: update.file, from: this.#user });
             case "done": return this.store.endTask(update.key);
         }
     }
@@ -113,6 +114,17 @@ export class Changes {
             await this.store.put({ ...entry, fileState: "asked" });
             this.store.addTask({ to: entry.author, content: { type: "file request", id } });
         }
+    }
+
+    /**
+     * The device that has sent a file is gone. The author's other devices tell their person.
+     *
+     * @param {Uint8Array} id
+     * @param {string} author
+     */
+    async giveUpFile(id, author) {
+        await this.store.takeFileAnswer(id, author, true);
+        this.store.addTask({ to: author, content: { type: "file answer", id, gone: true } });
     }
 
     /** @param {Entry} entry Its lifetime has ended. */

@@ -25,10 +25,12 @@ const linkLifetimeMs = 10 * minute;
 export async function startLinking({ api, ask, ownChain }) {
     const own = await ask((state) => state.own);
     const isAdded = (await ownChain()).devices.has(own.device);
+    const isKept = isAdded && await hasRequest(api, own.device);
     const { code, endsAtMs } = await ask((state) => {
         const { linking: known, standing } = state.self;
-        if (known && standing !== "forged" && state.nowMs < known.endsAtMs) return known;
+        if (known && standing !== "forged" && (isKept || state.nowMs < known.endsAtMs)) return known;
         const linking = { code: createLinkCode(state.random), endsAtMs: state.nowMs + linkLifetimeMs };
+        state.link.times.set("unanswered", state.nowMs);
         if (!isAdded) state.changeSelf({ linking });
         else if (!state.isListed) retire(state, "the linking has failed: log in again");
         return linking;
@@ -37,6 +39,14 @@ export async function startLinking({ api, ask, ownChain }) {
     const request = toBase64(await linkRequest(code, own.user, own.device, own.keys));
     await api.put("me/link", { keys: toBase64(join(own.keys.sign, own.keys.agree)), request });
     return { code, endsAtMs };
+}
+
+/** @param {Means["api"]} api @param {bigint} device @returns {Promise<boolean>} */
+function hasRequest(api, device) {
+    return api.get("me/link").then((link) => link.device === `${device}`, (error) => {
+        if (error instanceof Refusal && error.code === "NO_LINK") return false;
+        throw error;
+    });
 }
 
 /**

@@ -251,7 +251,10 @@ function sendAgain({ state, session }, copies) {
     for (const { id, to, json, seed, isDelivered, storedAtMs, notedAtMs = storedAtMs } of copies) {
         drafts.set(id, { id, to, json, seed, turn: "again" });
         // Two ticks show that no block has dropped a text or a file. A change only borrows those of a later message.
-        const hasArrived = isDelivered && ["text", "file"].includes(readContent(json).type);
+        const content = readContent(json);
+        const hasArrived = isDelivered && ["text", "file"].includes(content.type);
+        // This device may be gone by the time a reader asks for it.
+        if (content.type === "file" && !isDelivered) state.updates.push({ type: "uploadAgain", file: content.id });
         state.copies.change(id, { notedAtMs: hasArrived ? undefined : notedAtMs });
     }
     const recipients = new Set(drafts.all.flatMap(({ to, turn }) => (turn === "again" ? to : [])));

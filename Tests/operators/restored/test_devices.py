@@ -17,17 +17,6 @@ from released.requesting import data_of
 from released.samples.stage import PASSWORD
 from released.samples.terminal import Terminal
 
-from .service import Service
-
-
-@pytest.fixture
-def service(own_network, roost, port):
-    with Service(roost, roost, port) as service:
-        service.start(1)
-        service.operate("init", "--expect", 1, "--slots", 8)
-        service.wait_until_ready()
-        yield service
-
 
 def meet(service, release=None):
     login = "--password", PASSWORD, "--node", service.nodes[0].url

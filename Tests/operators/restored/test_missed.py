@@ -6,17 +6,6 @@ from released.samples.browser import Browser
 from released.samples.stage import PASSWORD
 from released.samples.terminal import Terminal
 
-from .service import Service
-
-
-@pytest.fixture
-def service(own_network, roost, port):
-    with Service(roost, roost, port) as service:
-        service.start(1)
-        service.operate("init", "--expect", 1, "--slots", 8)
-        service.wait_until_ready()
-        yield service
-
 
 def sign_up(service, name):
     terminal = Terminal(service, name, "--register", "--password", PASSWORD, "--node", service.nodes[0].url)

@@ -77,6 +77,23 @@ scenario("a slow new device gets the verified marks, and only from its own accou
     same(tablet.trust.verified, [bob.name]);
 });
 
+scenario("a device that was away when it was added is linked later, and shows what it was left out of", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await tell(alice, bob.name, "hello", bob);
+    const tablet = await logIn(alice);
+    const { code } = await tablet.commands.startLinking();
+    await tablet.close();
+    await alice.commands.addDevice(code);
+    await alice.skip(20_000);
+    await tell(alice, bob.name, "left out", bob);
+    await alice.close();
+    tablet.clockMs += 11 * 60_000;
+    await tablet.start();
+    await until("it is linked", () => tablet.trust.standing === "listed");
+    await until("it has a line", () => tablet.got("waiting").length > 0);
+    same(tablet.got("waiting").map(({ message }) => message), [bob.got("text")[1].message]);
+}, { hasFaults: true });
+
 scenario("messages for too few devices are encrypted again, and keep their order", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     await bob.commands.safetyNumber(alice.name);

@@ -13,4 +13,12 @@ struct DeviceChanges {
     /// Kept in memory only, and only during a change.
     var password: String?
     var outcome: Result<Void, RoostClient.Failure>?
+
+    /// The nodes no longer have this device's request. A device can be added only once.
+    mutating func endLink(isAdded: Bool) {
+        link = .failed(
+            isAdded
+                ? "this device was added, but the confirmation is lost: log out, log in, and link it again"
+                : "no device has taken the code in time: start linking again")
+    }
 }

@@ -61,7 +61,7 @@ extension RoostClient {
         guard state == .needsLink else { throw .invalid(reason: "this device is linked already") }
         if deviceChanges.link != .offered { deviceChanges.link = nil }
         guard let code = try step({ _ in machine?.startLinking(now: now) }) else { throw .notLoggedIn }
-        try await wait(to: "start linking") { deviceChanges.link != nil }
+        try await wait(to: "start linking") { deviceChanges.link != nil || state == .ready }
         if case .failed(let reason) = deviceChanges.link { throw .invalid(reason: reason) }
         return code.shown
     }

@@ -13,6 +13,8 @@ struct FileState {
     var releasing: Task<Void, Never>?
     /// Waits for the next attempt of the uploads for which the nodes had no room.
     var retrying: Task<Void, Never>?
+    /// Asks whether the devices that were asked for files can still answer.
+    var watching: Task<Void, Never>?
     /// The latest transfers that have ended, for callers who begin to wait only afterwards.
     private var ended: [Transfer] = []
     /// How often a transfer has waited for the repair of its file.

@@ -30,6 +30,30 @@ extension History {
         try setValue(path, named: "saved \(message)")
     }
 
+    /// The device that can upload the file of a message again. A message from a chat backup names none.
+    func sender(of message: Message.ID) throws -> UInt64? { try value(UInt64.self, named: "sender \(message)") }
+
+    func setSender(_ device: UInt64?, of message: Message.ID) throws {
+        try setValue(device, named: "sender \(message)")
+    }
+
+    func forgetFile(of message: Message.ID) throws {
+        try setUpload(nil, of: message)
+        try setSavedPath(nil, of: message)
+        try setSender(nil, of: message)
+    }
+
+    /// Queues an upload of the file that an own message names, if any. Returns false if too many wait.
+    func holdFile(of message: Message.ID, in conversation: String) throws -> Bool {
+        guard let file = try file(of: message) else { return true }
+        var exchange: FileExchange = try fileExchange()
+        guard exchange.hold(file, of: message, in: conversation, lifetimeSeconds: try lifetime(of: file.id)) else {
+            return false
+        }
+        try setFileExchange(exchange)
+        return true
+    }
+
     /// The places on this device that once had a file.
     func places(of file: FileID) throws -> [(path: String, isCleaned: Bool)] {
         var places: [(path: String, isCleaned: Bool)] = []

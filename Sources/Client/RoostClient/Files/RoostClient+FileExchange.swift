@@ -22,6 +22,7 @@ extension RoostClient {
             }
         case .fileAnswer(let id, let isThere):
             try exchangeFiles(in: step) { $0.answered(id, by: sender.text, isThere: isThere) }
+            if !isThere { try FileSenders.tell(missed: id, by: sender, of: self, in: step) }
         default: break
         }
     }
@@ -29,10 +30,7 @@ extension RoostClient {
     /// These messages are deleted or have disappeared.
     func filesRemoved(_ messages: [Message.ID], in step: Step) throws {
         guard !messages.isEmpty else { return }
-        for message in messages {
-            try step.history.setUpload(nil, of: message)
-            try step.history.setSavedPath(nil, of: message)
-        }
+        for message in messages { try step.history.forgetFile(of: message) }
         try dropTransfers(in: step) { $0.forget(Set(messages)) }
     }
 
@@ -78,6 +76,7 @@ extension RoostClient {
             case .request(let wanted):
                 try post(.fileRequest(wanted.file.id), to: Self.address(wanted.author), in: step)
                 report(Transfer(wanted), in: step)
+                step.afterCommit { FileSenders.watch(for: self) }
             case .answer(let id, let reader, let isThere):
                 do {
                     try post(.fileAnswer(id, isThere: isThere), to: Self.address(reader), in: step)

@@ -7,12 +7,8 @@ import RoostFiles
 /// and ends it when the file's last message is deleted for everybody.
 extension RoostClient {
     func holdFile(of message: Message, in step: Step) throws {
-        guard let file = try step.history.file(of: message.id) else { return }
-        let lifetime = try step.history.lifetime(of: file.id)
-        let isQueued = try changeFiles(in: step) {
-            $0.hold(file, of: message.id, in: message.conversation, lifetimeSeconds: lifetime)
-        }
-        guard isQueued else { throw Self.tooManyTransfers }
+        guard try step.history.holdFile(of: message.id, in: message.conversation) else { throw Self.tooManyTransfers }
+        step.afterCommit { self.startTransfers() }
     }
 
     /// The upload that answers a request for the file of a message; `nil` if this device has never had the bytes.

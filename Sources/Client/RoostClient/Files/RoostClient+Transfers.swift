@@ -8,13 +8,13 @@ extension RoostClient {
     func filesConnected() {
         files.isActive = true
         backgroundStep { try exchangeFiles(in: $0) { $0.connected() } }
+        FileSenders.watch(for: self)
     }
 
     func filesStopped() {
         files.isActive = false
         files.stopTasks()
-        files.releasing?.cancel()
-        files.retrying?.cancel()
+        for task in [files.releasing, files.retrying, files.watching] { task?.cancel() }
     }
 
     /// Call it before ``close()``. An upload whose beginning is cut off takes one of the account's places on the nodes

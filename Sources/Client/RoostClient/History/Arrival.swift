@@ -24,6 +24,8 @@ package struct Arrival {
     let position: Position
     /// Where another device of this account sent it. Receipts refer to this.
     let origin: Position?
+    /// The author's device.
+    var device: DeviceID?
 
     package init(conversation: String, author: String, time: WallTime, position: Position, origin: Position? = nil) {
         self.conversation = conversation

@@ -48,6 +48,7 @@ extension History {
         let isUnread = isNew && arrival.author != user && isMessage
         let id = try placeholder ?? insert(hash: hash, arrival)
         try fill(id, with: body, content, isUnread: isUnread)
+        if case .file = content { try setSender(arrival.device?.rawValue, of: id) }
         try EarlierMessages(self).dropWaiting(below: id, arrival)
         try rule.follow(content, arrival)
         if isBarred { try rule.mark(id) }

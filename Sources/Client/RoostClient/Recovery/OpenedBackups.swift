@@ -98,9 +98,7 @@ struct OpenedBackups {
         }
         let savedAt: UInt64 = UInt64(clamping: backups.first?.head.savedAtMs ?? 0)
         // No device has saved since a restore, so none may have sent its lost messages again.
-        if savedAt > 0, try Restores(history).doubted.contains(where: { $0.upperBound > savedAt }) {
-            try history.tell(.databaseRestored)
-        }
+        if savedAt > 0, try Restores(history).hasDated(after: Int64(savedAt)) { try history.tell(.databaseRestored) }
         return try PastBlocks(history).recover(from: contents, savedAt: savedAt, blocked: blocked)
     }
 

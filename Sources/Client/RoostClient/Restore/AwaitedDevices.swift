@@ -7,8 +7,7 @@ import RoostEncryption
 package struct AwaitedDevices {
     private struct Entry: Codable {
         let device: String
-        /// The lost time.
-        let sinceMs: Int64
+        /// The end of the lost time.
         let untilMs: Int64
     }
 
@@ -31,18 +30,18 @@ package struct AwaitedDevices {
 
     /// Tells the other devices not to await this one, once it has no more copies to send.
     func tellReturn(of machine: DeviceMachine?) throws {
-        guard try history.value(Bool.self, named: AwaitedDevices.debtName) == true,
-            machine?.encryption.repeatCount == 0
+        guard machine?.encryption.hasRepeated == true,
+            try history.value(Bool.self, named: AwaitedDevices.debtName) == true
         else { return }
         try history.setValue(nil, named: AwaitedDevices.debtName)
         guard !AwaitedDevices.others(of: machine).isEmpty else { return }
         try history.write(.blocks(BlockTimes()), to: history.user)
     }
 
-    func add(othersOf machine: DeviceMachine?, after time: ClosedRange<Int64>) throws {
+    func add(othersOf machine: DeviceMachine?, after time: Int64) throws {
         let devices: [DeviceID] = AwaitedDevices.others(of: machine)
         guard !devices.isEmpty else { return }
-        let new: [Entry] = devices.map { Entry(device: "\($0)", sinceMs: time.lowerBound, untilMs: time.upperBound) }
+        let new: [Entry] = devices.map { Entry(device: "\($0)", untilMs: time) }
         let all: [Entry] = try entries + new
         try history.setValue(Array(all.suffix(AwaitedDevices.countMax)), named: AwaitedDevices.name)
     }

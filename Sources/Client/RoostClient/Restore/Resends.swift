@@ -63,6 +63,10 @@ package struct Resends {
             if isRepeatable {
                 let firstTime: Int64 = row?["time"] ?? time
                 choice.messages.insert(message.id)
+                // This device may be gone by the time a reader asks. What finds no room waits for that question.
+                if !isDelivered, let id: Message.ID = row?["id"] {
+                    _ = try history.holdFile(of: id, in: message.to.text)
+                }
                 choice.entries[message.to, default: []].append(
                     SecondTurn.Entry(id: message.id, sentAtMs: UInt64(clamping: firstTime), isDelivered: isDelivered))
             } else if isDelivered, doubted.contains(time), message.content.body == .erased {
@@ -136,7 +140,7 @@ package struct Resends {
 
     private func row(_ hash: MessageID) throws -> Row? {
         let sql: String = """
-            SELECT status, time, \(DeletedReaders.hasLoss(.accountDeleted)) AS lacksReader FROM message
+            SELECT id, status, time, \(DeletedReaders.hasLoss(.accountDeleted)) AS lacksReader FROM message
             WHERE hash = ? AND author = ?
             """
         return try history.rows(sql, [hash.data, history.user]).first

@@ -49,6 +49,9 @@ package struct Restores {
 
     func hasOne(after time: Int64) throws -> Bool { try known.contains { $0.end > time } }
 
+    /// The same without the regions that are gone. Nobody knows when those were restored.
+    func hasDated(after time: Int64) throws -> Bool { try known.contains { !$0.isOfGoneRegion && $0.end > time } }
+
     /// Whether a request changes the account, its devices or its groups at the person's wish.
     static func isChange(_ method: HTTPMethod, _ path: String) -> Bool {
         method != .GET && !path.hasSuffix("/push") && !["/v1/me/prekey", "/v1/me/backup"].contains(path)
@@ -88,9 +91,7 @@ package struct Restores {
             let since: Int64 = try known.first { $0.end == own.end }?.doubted?.lowerBound ?? own.start
             hasLost = hasLost || own.isRewind || changedAt >= since
             if !hasLost { history.emit(.notice(.databaseRestored)) }
-            if !hasLost, isNews {
-                try AwaitedDevices(history).add(othersOf: machine, after: min(since, own.end)...own.end)
-            }
+            if !hasLost, isNews { try AwaitedDevices(history).add(othersOf: machine, after: own.end) }
         }
         if hasLost { try history.tell(.databaseRestored) }
     }

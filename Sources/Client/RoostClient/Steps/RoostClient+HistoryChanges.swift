@@ -121,7 +121,7 @@ extension RoostClient {
         case .chainNotRestored(let reason): try tell(.devicesNotRestored(reason: reason))
         case .mustBeLinked: deviceChanges.needsLink = true
         case .linkOffered: deviceChanges.link = .offered
-        case .linkExpired: deviceChanges.link = .failed("no device has taken the code in time: start linking again")
+        case .linkExpired: deviceChanges.endLink(isAdded: machine?.encryption.keys.isAdded == true)
         case .linkForged:
             deviceChanges.link = .failed(Notice.linkForged.description)
             try tell(.linkForged)
@@ -139,6 +139,7 @@ extension Arrival {
         self.init(
             conversation: place.conversation(of: reader).text, author: place.from.text, time: place.sentAt,
             position: Position(place.delivery), origin: place.from == reader ? origin : nil)
+        device = place.key.device
     }
 }
 

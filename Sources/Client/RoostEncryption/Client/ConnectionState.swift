@@ -63,10 +63,7 @@ struct ConnectionState: Equatable, Sendable {
     /// The first entry of the last upload of the own chain.
     var uploadedFrom: Int?
     var isUploadingChain: Bool = false
-    /// Whether the nodes have the request to link this device.
-    var isOffered = false
-    /// When to ask for the answer to it.
-    var pollAt: WallTime = 0
+    var poll: LinkPoll = LinkPoll()
     /// When to ask for the account's groups.
     var groupsAt: WallTime = 0
     var groups = GroupLookups()

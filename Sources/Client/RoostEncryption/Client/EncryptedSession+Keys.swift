@@ -145,7 +145,7 @@ extension EncryptedSession {
         guard isComplete, link.fetchAgain.remove(user) == nil else { return fetchKeys(of: user) }
         if needsPrekeys(of: user) { takePrekeys(answer, now: now) }
         if user == self.user, !isBehind {
-            checkOwnChain()
+            checkOwnChain(now: now)
             continueChange()
             comparePrekey(answer.prekeys[keys.own.device], now: now)
             renewPrekey(now: now, random: &random)

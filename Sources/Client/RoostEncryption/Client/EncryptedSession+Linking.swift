@@ -2,52 +2,44 @@ import RoostCore
 
 /// How a new device comes to trust its account's chain.
 extension EncryptedSession {
-    /// The time between two questions for the old device's answer.
-    private static let pollPause = TimeSpan.seconds(1)
-
     /// Makes the code that this new device shows to the person.
     public mutating func startLinking(
         now: WallTime, random: inout some Randomness
     ) -> (code: LinkCode, actions: [Action]) {
-        let valid = linking.flatMap { $0.answer != nil || !$0.hasExpired(now: now) ? $0 : nil }
-        let started = valid ?? Linking(code: LinkCode(random: &random), startedAt: now)
+        let started: Linking = link.poll.start(after: linking, keys, now: now, random: &random)
         linking = started
-        (link.isOffered, link.pollAt) = (false, 0)
         continueLinking(now: now)
         return (started.code, finish())
     }
 
     mutating func continueLinking(now: WallTime) {
-        guard let linking, linking.answer == nil, link.isOnline, !isListed, now >= link.pollAt else { return }
-        link.pollAt = .highest
-        let tag = linking.code.request(from: keys.own.party)
-        ask(link.isOffered ? .fetchLink : .requestLink(keys: keys.own.keys.bytes, tag: tag))
+        guard let linking, link.isOnline, !isListed, let request = link.poll.next(for: linking, keys, now: now) else {
+            return
+        }
+        ask(request)
     }
 
     mutating func linkAnswered(_ answer: Answer, now: WallTime) {
-        guard let hasExpired = linking?.hasExpired(now: now) else { return }
-        link.pollAt = now + EncryptedSession.pollPause
-        switch answer {
-        case .done:
-            link.isOffered = true
-            tell(.linkOffered)
-        case .link(keys.own.device, _, _, let tag?):
+        guard let asked = linking else { return }
+        switch link.poll.take(answer, for: asked, keys, now: now) {
+        case .waits: break
+        case .offered: tell(.linkOffered)
+        case .answered(let tag):
             linking?.answer = tag
             fetchKeys(of: user)
-        case .link(keys.own.device, _, _, nil) where !hasExpired, .unavailable, .refused("RATE_LIMITED", _): break
-        default:
-            linking = nil
+        case .ended(let kept):
+            linking = kept
             tell(.linkExpired)
         }
     }
 
     /// Trusts a chain that this device has begun, or that a device with the code has confirmed. The server could have
     /// made any other.
-    mutating func checkOwnChain() {
+    mutating func checkOwnChain(now: WallTime) {
         let chain = keys.ownChain
         guard !isListed else { return }
         guard chain.index(removing: keys.own.device) == nil, !isVerified(user) else { return tell(.removed) }
-        let index = chain.keys(of: keys.own.device) == keys.own.keys ? chain.index(adding: keys.own.device) : nil
+        let index = keys.isAdded ? chain.index(adding: keys.own.device) : nil
         if index != 0 {
             guard let code = linking?.code, let answer = linking?.answer else {
                 if !link.hasReportedLinking { tell(.mustBeLinked) }
@@ -61,12 +53,6 @@ extension EncryptedSession {
         }
         linking = nil
         changePerson(user) { $0.verifiedIdentity = chain.identity }
-        showEarlyMessages()
-    }
-}
-
-extension Linking {
-    fileprivate func hasExpired(now: WallTime) -> Bool {
-        now.since(startedAt) >= LinkCode.lifetime
+        showEarlyMessages(wasLeftOut: link.poll.wasAway(now: now))
     }
 }

@@ -58,6 +58,9 @@ extension EncryptedSession {
     /// How many messages wait to be sent again.
     public var repeatCount: Int { drafts.count { $0.turn == .again && !$0.isAhead } }
 
+    /// Whether the nodes of this connection have lost some time, and no message waits to be sent again.
+    public var hasRepeated: Bool { link.lossMark > 0 && repeatCount == 0 }
+
     /// The nodes may have lost these messages, and any sender key. Call it before the connection begins.
     ///
     /// - Returns: The recipients whose streams must be dropped with all bodies, which are posted again in order.

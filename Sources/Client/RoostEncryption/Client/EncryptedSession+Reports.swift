@@ -87,10 +87,13 @@ extension EncryptedSession {
         return finish()
     }
 
-    /// Gives a place to each message that has come before this device was linked.
-    mutating func showEarlyMessages() {
-        for waiting in unread where !waiting.incoming.isControl {
-            if let id = waiting.message { output.transaction.append(.waitedForLink(waiting.incoming.place, id)) }
+    /// Gives a place to each message that has come before this device was linked. One that was away when it was added
+    /// had no prekey, so it `wasLeftOut` of messages that were meant for it. Those need a line.
+    mutating func showEarlyMessages(wasLeftOut: Bool = false) {
+        for early in unread where !early.incoming.isControl {
+            guard let id = early.message else { continue }
+            let place: Incoming.Place = early.incoming.place
+            output.transaction.append(wasLeftOut ? .waiting(place, id) : .waitedForLink(place, id))
         }
     }
 }

@@ -56,9 +56,7 @@ public struct EncryptedSession: Equatable, Sendable {
 
     /// Whether this device is in its account's chain, and knows that the chain is genuine. Before that it can neither
     /// read nor write.
-    public var isListed: Bool {
-        keys.ownChain.keys(of: keys.own.device) == keys.own.keys && people[user]?.isVerified == true
-    }
+    public var isListed: Bool { keys.isAdded && people[user]?.isVerified == true }
 
     /// The number of messages that are not `sent`, including those with keys.
     public var draftCount: Int { drafts.count }
@@ -70,6 +68,9 @@ public struct EncryptedSession: Equatable, Sendable {
     public var openingCount: Int {
         unreadCount - unread.count { $0.message != nil || people[$0.incoming.place.from]?.hasNewIdentity == true }
     }
+
+    /// The authors of the messages that wait for their chain.
+    private var awaitedChains: [UserName] { unread.filter { $0.message == nil }.map(\.incoming.place.from) }
 
     /// Ends an event.
     mutating func finish() -> [Action] {
@@ -110,11 +111,10 @@ public struct EncryptedSession: Equatable, Sendable {
         link.hasLargeGroups = hasLargeGroups
         (link.restoredAt, link.lossMark) = (restoredAt, IdentityHistory.mark(of: lostTimes + [restoredAt]))
         // A restart may have forgotten these questions.
-        let waiting = unread.filter { $0.message == nil }.map(\.incoming.place.from)
         let mismatched = people.flatMap { user, person in person.mismatch.map { [user, $0.to] } ?? [] }
         // Drafts that wait for the person ask nothing, and the server may show another identity by now.
         let held: [UserName] = people.filter { $0.value.isUndecided }.map(\.key)
-        for user in Set([user] + waiting + mismatched + held).sorted() { fetchKeys(of: user) }
+        for user in Set([user] + awaitedChains + mismatched + held).sorted() { fetchKeys(of: user) }
         continueLinking(now: now)
         pump(now: now, random: &random)
         return finish()
@@ -127,7 +127,7 @@ public struct EncryptedSession: Equatable, Sendable {
 
     /// The backlog has arrived.
     public mutating func drained(now: WallTime, random: inout some Randomness) -> [Action] {
-        forgetOld(now: now, waiting: Set(groupItems.values.joined().map(\.sender)))
+        forgetOld(now: now)
         beginChecks()
         // A later try than this was planned by a clock that has been set back since.
         let latest = now + UnreadMessage.pause
@@ -140,9 +140,9 @@ public struct EncryptedSession: Equatable, Sendable {
     }
 
     /// Everything that was sent before has arrived: forgets the keys of removed devices, old prekeys and old copies.
-    private mutating func forgetOld(now: WallTime, waiting: Set<UserName> = []) {
+    private mutating func forgetOld(now: WallTime) {
         link.drainedAt = now
-        keys.drained(now: now, waiting: waiting)
+        keys.drained(now: now, waiting: Set(awaitedChains + groupItems.values.joined().map(\.sender)))
         copies.dropOld(now: now, sparing: drafts)
     }
 

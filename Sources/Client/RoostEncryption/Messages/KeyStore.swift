@@ -56,6 +56,9 @@ public struct KeyStore: Equatable, Sendable {
     /// The chain of this account.
     public var ownChain: DeviceChain { self[own.user].chain }
 
+    /// Whether that chain, which may be forged, lists this device.
+    public var isAdded: Bool { ownChain.keys(of: own.device) == own.keys }
+
     /// Appends the entries that the server has beyond the known chain: all of them, or none.
     public mutating func append(_ entries: [[UInt8]], to user: UserName) throws(Refused) {
         extendChain(to: try self[user].chain.appending(entries))

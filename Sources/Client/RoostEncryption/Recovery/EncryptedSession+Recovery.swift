@@ -16,7 +16,7 @@ extension EncryptedSession {
     /// Trusts the own chain if it lists the code and this device, and takes ``trustForBackup`` of the backups.
     public mutating func recover(with code: RecoveryKeys, trust: [Content], now: WallTime) -> [Action] {
         let chain: DeviceChain = keys.ownChain
-        guard code.isListed(in: chain), chain.keys(of: keys.own.device) == keys.own.keys else { return [] }
+        guard code.isListed(in: chain), keys.isAdded else { return [] }
         let (wasListed, own) = (isListed, Reader(user: user, device: keys.own.device))
         linking = nil
         changePerson(user) { $0.verifiedIdentity = chain.identity }

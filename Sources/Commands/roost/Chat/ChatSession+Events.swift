@@ -172,7 +172,7 @@ extension ChatSession {
         note("    /add-device \(code)")
         note("with a recovery code instead: /quit, then roost recovery use")
         note("In a browser, enter the code in the settings, under Devices.")
-        note("It is valid for 10 minutes; /code makes a new one.")
+        note("It is valid for up to 10 minutes. Then /code makes a new one.")
         note("If you have lost all other devices: /new-identity")
     }
 }

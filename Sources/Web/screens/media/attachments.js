@@ -4,8 +4,8 @@ import { isRarePicture } from "../../files/description.js";
 import { isVisual, kindOf } from "../../files/kinds.js";
 import { isPassing } from "../../files/upload.js";
 import { t } from "../../languages/text.js";
-import { size } from "../../wording/words.js";
-import { keyOf, loadPicture, nameOf, previewBlob, save, showProblem, Unreadable } from "./file-loading.js";
+import { reasonOf, size } from "../../wording/words.js";
+import { keyOf, loadFile, loadPicture, nameOf, previewBlob, save, showProblem, Unreadable } from "./file-loading.js";
 import { drawSentSound } from "./sound.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
@@ -53,10 +53,16 @@ export function drawFile(home, item) {
         problem.replaceChildren();
         return act().catch((error) => showProblem(problem, error));
     };
+    // A request and its answer draw the message again. The attempt also finds out whether an answer can still come.
+    if (item.fileState === "asked") void attempt(() => loadFile(home, file));
+    if (item.fileState === "gone") problem.append(reasonOf("MEDIA_GONE"));
     if (isTile(file)) return make("div", {}, drawTile(home, item, attempt, problem), problem);
     const click = () => attempt(() => save(home, file));
     const kind = kindOf(file);
-    if (kind === "voice" || kind === "sound") return drawSentSound(home, item);
+    if (kind === "voice" || kind === "sound") {
+        const sound = drawSentSound(home, item);
+        return item.fileState ? make("div", {}, sound, problem) : sound;
+    }
     return make("div", { class: "file" },
         make("button", { class: "dot", type: "button", "aria-label": t("Save {name}", { name }), click },
             icon("download")),

@@ -35,6 +35,14 @@ extension FileExchange {
         return [.tell(.sendingAgain(again))]
     }
 
+    /// A reader has given up on a file of this account, because the device that had sent it is gone.
+    public mutating func missed(_ file: SharedFile, of message: Int64, by reader: String) -> [Action] {
+        let lost: OutgoingFile = add("", to: reader, .answer(message: message), days: nil, FileUpload(of: file))
+        cancelUpload(lost.number)
+        let reason: String = "the servers no longer have it, and the device that sent it is gone. Send it again"
+        return [.tell(.notSent(lost, .local(path: lost.name, reason: reason)))]
+    }
+
     // MARK: The reader's side
 
     /// A download has ended. If the nodes no longer have the file, its sender is asked.
@@ -49,6 +57,13 @@ extension FileExchange {
             return [.request(wanted[index])]
         case .failure(let failure): return [.tell(.notSaved(wanted.remove(at: index), failure))]
         }
+    }
+
+    /// The device that has sent the file of a message is gone. The author's other devices tell their person.
+    public mutating func giveUp(_ message: Int64) -> [Action] {
+        guard let file = wanted.first(where: { $0.message == message && $0.isWaitingForSender }) else { return [] }
+        cancelDownload(of: message)
+        return [.tell(.notSaved(file, .gone)), .answer(file.file.id, to: file.author, isThere: false)]
     }
 
     /// The sender of a file has uploaded it again, or no longer has it.

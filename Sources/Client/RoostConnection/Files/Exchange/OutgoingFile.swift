@@ -11,7 +11,7 @@ public struct OutgoingFile: Codable, Equatable, Sendable {
         case voiceMessage(SharedFile.Voice?)
         /// The person who has asked for the file of this message is told.
         case answer(message: Int64)
-        /// Nothing: this message has forwarded the file, and the nodes keep it for this account too.
+        /// Nothing: this message has forwarded the file, or goes again after a restore.
         case hold(message: Int64)
     }
 

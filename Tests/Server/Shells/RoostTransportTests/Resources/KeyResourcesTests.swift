@@ -173,6 +173,21 @@ import Testing
         }
     }
 
+    @Test func `a device that was added finds its answer after the request has ended`() async throws {
+        try await run { server, tokens in
+            let (entries, tag) = (try vectors.entries(), [UInt8](repeating: 3, count: 32))
+            #expect(try await put([entries[0]], at: 0, server, tokens[11]).status == 204)
+            let ended = try #require(DeviceLink(device: 12, keys: tag + tag, request: tag, endsAt: 1))
+            for edit in [KeysChange.Edit.ask(ended), .append([entries[1]], at: 1), .answer(12, tag)] {
+                let change = StoredChange.keys(KeysChange(of: bob, edit))
+                _ = await server.registers.perform(.change(Address(bob).part(PublishedKeys.part), change))
+            }
+            let answer = try await server.ask("GET", "/v1/me/link", token: tokens[12])["answer"]
+            #expect(answer == Data(tag).base64EncodedString())
+            #expect(try await server.ask("GET", "/v1/me/link", token: tokens[11])["code"] == "NO_LINK")
+        }
+    }
+
     /// Entries by device 11 that add and remove other devices, without valid signatures.
     private func unsigned(_ count: Int, after first: ChainEntry) throws -> [ChainEntry] {
         var entries = [first]
