@@ -1,6 +1,5 @@
 import { fromBase64, isSame, toBase64 } from "../encryption/bytes.js";
-import { emptyChain, headAfterAdding, isSameDevice, makeEntry } from "../encryption/chain.js";
-import { linkAnswer } from "../encryption/linking.js";
+import { emptyChain, headAfterAdding, isSameDevice, linkAnswer, makeEntry } from "../encryption/chain.js";
 import { createPrekey, isPrekeyDue } from "../encryption/prekey.js";
 import { tellBlocks } from "./blocks.js";
 import { copyLifetimeMs } from "./copies.js";

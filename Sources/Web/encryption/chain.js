@@ -1,5 +1,5 @@
-import { isSame, join, Reader, text, u64, u8 } from "./bytes.js";
-import { checkSignature, sha256, sign } from "./primitives.js";
+import { isSame, join, Reader, text, u64, u8, utf8 } from "./bytes.js";
+import { checkSignature, hmac, sha256, sign } from "./primitives.js";
 import { Refused } from "./refused.js";
 
 // Layer 1: the device chain of an account.
@@ -176,3 +176,11 @@ export function headAfterAdding({ entries, heads }, device) {
     const index = entries.findIndex((entry) => isSame(entry.subarray(32, 41), join(u8(adds), u64(device))));
     return index < 0 ? undefined : heads[index + 1];
 }
+
+/**
+ * The tag of the old device over the hash of the entry that adds the new one.
+ *
+ * @param {string} code
+ * @param {Uint8Array} entryHash
+ */
+export const linkAnswer = (code, entryHash) => hmac(utf8(code), join(text("Roost 1 link answer"), entryHash));

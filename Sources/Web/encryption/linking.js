@@ -35,11 +35,3 @@ export function readLinkCode(typed) {
  */
 export const linkRequest = (code, user, device, keys) =>
     hmac(utf8(code), join(text("Roost 1 link request"), text(user), u64(device), keys.sign, keys.agree));
-
-/**
- * The tag of the old device over the hash of the entry that adds the new one.
- *
- * @param {string} code
- * @param {Uint8Array} entryHash
- */
-export const linkAnswer = (code, entryHash) => hmac(utf8(code), join(text("Roost 1 link answer"), entryHash));

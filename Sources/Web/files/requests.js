@@ -22,7 +22,12 @@ const entriesMax = 4096;
  */
 export async function loadFile(api, database, file, share) {
     try {
-        return await downloadFile(api, file);
+        const blob = await downloadFile(api, file);
+        for (const { fileState, author } of await database.entriesWith(file.id)) {
+            if (fileState !== "asked" && fileState !== "gone") continue;
+            await share(database.change(async ({ store }) => void await store.takeFileAnswer(file.id, author, false)));
+        }
+        return blob;
     } catch (error) {
         if (!(error instanceof Refusal && error.code === "MEDIA_GONE")) throw error;
         await share(database.change((changes) => changes.askForFile(file.id)));
@@ -31,7 +36,11 @@ export async function loadFile(api, database, file, share) {
             if (!origin || await mayAnswer(api, author, origin[0])) {
                 throw new Refusal("FILE_ASKED", "the file has expired, and its sender was asked to upload it again");
             }
-            await share(database.change((changes) => changes.giveUpFile(file.id, author)));
+            await share(database.change(async ({ store }) => {
+                // The author's other devices tell their person.
+                const content = { type: "file answer", id: file.id, gone: true };
+                if (await store.takeFileAnswer(file.id, author, true)) store.addTask({ to: author, content });
+            }));
         }
         throw error;
     }
@@ -72,6 +81,30 @@ export async function answerFileRequest(api, database, { user }, { file: id, fro
         const isBack = source && isSame(await fileId(sealFile(key, blobSource(source))), id);
         if (isBack) await uploadFile(api, source, { key, lifetimeS: entry.lifetimeS });
         return { type: "file answer", id, ...(isBack ? {} : { gone: true }) };
+    }
+    return undefined;
+}
+
+/**
+ * Tells the author, once, that a reader cannot get a file. The line names no file, because it outlasts the message.
+ *
+ * @param {Api} api
+ * @param {Database} database
+ * @param {{ user: string }} account
+ * @param {{ missed: Uint8Array, from: string }} news
+ */
+export async function tellOfMiss(api, database, { user }, { missed: id, from }) {
+    const entries = await database.entriesWith(id);
+    // Then this account is the reader.
+    if (entries.some(({ author }) => author === from)) return undefined;
+    for (const entry of entries) {
+        const { key, chat, author, atMs, isFileMissed } = entry;
+        if (author !== user || isFileMissed || !(await hasGot(api, entry, from))) continue;
+        return database.change(async (changes) => {
+            await changes.amend(key, { isFileMissed: true });
+            const event = { event: "fileLost", sentAtMs: atMs };
+            await changes.store.append({ chat, author, atMs: Date.now(), type: "event", text: "", event });
+        });
     }
     return undefined;
 }

@@ -90,7 +90,7 @@ export class Changes {
                 return undefined;
             }
             case "read": return this.store.seeElsewhere(update.read);
-            case "uploadAgain": return this.store.addTask({ file: update.file, from: this.#user });
+            case "uploadAgain": return this.store.addTask({ file: update.file, from: this.#user, isUnasked: true });
             case "done": return this.store.endTask(update.key);
         }
     }
@@ -114,17 +114,6 @@ export class Changes {
             await this.store.put({ ...entry, fileState: "asked" });
             this.store.addTask({ to: entry.author, content: { type: "file request", id } });
         }
-    }
-
-    /**
-     * The device that has sent a file is gone. The author's other devices tell their person.
-     *
-     * @param {Uint8Array} id
-     * @param {string} author
-     */
-    async giveUpFile(id, author) {
-        await this.store.takeFileAnswer(id, author, true);
-        this.store.addTask({ to: author, content: { type: "file answer", id, gone: true } });
     }
 
     /** @param {Entry} entry Its lifetime has ended. */

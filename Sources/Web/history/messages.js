@@ -168,29 +168,11 @@ export class Messages {
                 if (name === author) this.#store.addTask({ file: content.id, from: author });
                 return undefined;
             case "file answer":
-                if (content.gone) await this.#noteLostFile(message);
+                // Either side may have said it.
+                if (content.gone && name !== this.#user) this.#store.addTask({ missed: content.id, from: name });
                 return this.#store.takeFileAnswer(content.id, author, content.gone);
         }
         return undefined;
-    }
-
-    /**
-     * Tells the author, once, that a reader cannot get a file. An answer from another of its authors is no such news.
-     *
-     * @param {Message} answer
-     */
-    async #noteLostFile({ author, atMs, content }) {
-        /** @type {Entry[]} */
-        const entries = await result(this.#entries.index("file").getAll(content.id));
-        if (author !== this.#user && entries.some((entry) => entry.author === author)) return;
-        for (const entry of entries) {
-            const { chat, file, fileState, isFileMissed } = entry;
-            const isReader = [this.#user, chat].includes(author) || chat.startsWith("~");
-            if (entry.author !== this.#user || !isReader || fileState || isFileMissed) continue;
-            await this.#store.put({ ...entry, isFileMissed: true });
-            const event = { event: "fileLost", name: file?.name };
-            await this.#store.append({ chat, author: this.#user, atMs, type: "event", text: "", event });
-        }
     }
 
     /**

@@ -10,11 +10,11 @@ import { writersAfter } from "./writers.js";
 
 /**
  * Work for the tab with the keys: to send a message, to forget its copies of messages, to report messages as opened, to
- * answer a file request, or to load the history.
+ * upload a file again, to tell of one that a reader has missed, or to load the history.
  *
  * @typedef {{ to: string, content: Message["content"] } | { forget: string[], release?: Uint8Array } |
- *     { file: Uint8Array, from: string } | { history: import("./body.js").NamedFile } |
- *     { chat: string, opened: string[] }} Task
+ *     { file: Uint8Array, from: string, isUnasked?: true } | { missed: Uint8Array, from: string } |
+ *     { history: import("./body.js").NamedFile } | { chat: string, opened: string[] }} Task
  */
 
 /**
@@ -200,12 +200,18 @@ export class Store {
         return entries.filter((entry) => entry.chat === chat);
     }
 
-    /** @param {Uint8Array} id @param {string | undefined} author @param {boolean} isGone */
+    /**
+     * Returns whether a message has waited for it.
+     *
+     * @param {Uint8Array} id
+     * @param {string | undefined} author
+     * @param {boolean} isGone
+     */
     async takeFileAnswer(id, author, isGone) {
-        for (const entry of await result(this.#entries.index("file").getAll(id))) {
-            if (entry.author !== author || entry.fileState !== "asked") continue;
-            await this.put({ ...entry, fileState: isGone ? "gone" : "back" });
-        }
+        const waiting = (await result(this.#entries.index("file").getAll(id))).filter((entry) =>
+            entry.author === author && (entry.fileState === "asked" || (entry.fileState === "gone" && !isGone)));
+        for (const entry of waiting) await this.put({ ...entry, fileState: isGone ? "gone" : "back" });
+        return waiting.length > 0;
     }
 
     /** @param {Task} task */

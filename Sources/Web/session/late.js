@@ -2,6 +2,7 @@
 
 /**
  * @typedef {{
+ *     "./file-tasks.js": typeof import("./file-tasks.js"),
  *     "./linking.js": typeof import("./linking.js"),
  *     "./new-members.js": typeof import("./new-members.js"),
  *     "./restores.js": typeof import("./restores.js"),

@@ -1,4 +1,3 @@
-import { Refusal } from "../api/api.js";
 import { followBlocks, noteBlock, tellBlocks } from "../device/blocks.js";
 import { Device } from "../device/device.js";
 import { forget } from "../device/repair.js";
@@ -30,7 +29,6 @@ const askingPauseMs = 30_000;
  * @returns {Promise<import("./tabs.js").Leader>}
  */
 export async function lead({ account, database, api, node, share, term, socket }) {
-    const requests = () => load("../files/requests.js");
     /** @param {unknown} error */
     const fail = (error) => console.warn("A change of the history has failed.", error);
     /** @param {import("../history/store.js").Changed} changed */
@@ -112,19 +110,12 @@ export async function lead({ account, database, api, node, share, term, socket }
             fail(error);
         });
     };
-    /** @param {number} key Of a task. */
-    const finish = (key) => connection.do(({ state }) => state.updates.push({ type: "done", key }));
     const takeTasks = () => connection.do(async ({ state }) => {
         for (const [key, task] of await database.tasks(taken)) {
             taken = key;
-            if ("file" in task || "history" in task) {
-                transfer(() => ("file" in task ? answerFile(key, task) : loadHistory(key, task.history)));
-                continue;
-            }
-            if ("forget" in task && task.release) {
-                const id = task.release;
-                transfer(async () => (await requests()).releaseFile(api, database, account, id)
-                    .then(() => finish(key)));
+            if ("file" in task || "missed" in task || "history" in task || ("forget" in task && task.release)) {
+                const means = { api, database, account, connection, report, share, fail };
+                transfer(async () => (await load("./file-tasks.js")).runFileTask(means, key, task));
                 continue;
             }
             if ("forget" in task) forget(state, task.forget);
@@ -133,31 +124,6 @@ export async function lead({ account, database, api, node, share, term, socket }
             state.updates.push({ type: "done", key });
         }
     });
-    /** @param {number} key @param {{ file: Uint8Array, from: string }} request */
-    const answerFile = async (key, request) => {
-        const answer = await (await requests()).answerFileRequest(api, database, account, request);
-        connection.do(({ state }) => {
-            if (answer) compose(state, request.from, answer);
-            state.updates.push({ type: "done", key });
-        });
-    };
-    /** @param {number} key @param {import("../history/body.js").NamedFile} file */
-    const loadHistory = async (key, file) => {
-        // This fails in a service worker, so the task stays for a page.
-        await import("../history/transfer.js");
-        const { downloadFile } = await import("../files/download.js");
-        const { deleteFile } = await import("../files/upload.js");
-        try {
-            report(await database.importHistory(await downloadFile(api, file)));
-            share({ type: "history" });
-            // If this fails, the file ends by itself.
-            await deleteFile(api, file.id).catch(fail);
-        } catch (error) {
-            if (error instanceof Refusal && error.code !== "MEDIA_GONE") throw error;
-            fail(error);
-        }
-        finish(key);
-    };
     /** @param {{ chat: string, upTo: number }} seen */
     const see = async ({ chat: from, upTo }) => {
         const { changed, streams } = await database.see(from, upTo, readLimits(device.state));

@@ -6,8 +6,8 @@ import { retire } from "../device/own-keys.js";
 import { groupKeysForNewDevice } from "../device/sender-keys.js";
 import { minute } from "../device/state.js";
 import { fromBase64, isSame, join, toBase64 } from "../encryption/bytes.js";
-import { headAfterAdding, isRecoveryCode } from "../encryption/chain.js";
-import { createLinkCode, linkAnswer, linkRequest, readLinkCode } from "../encryption/linking.js";
+import { headAfterAdding, isRecoveryCode, linkAnswer } from "../encryption/chain.js";
+import { createLinkCode, linkRequest, readLinkCode } from "../encryption/linking.js";
 
 // The commands that link a device, on the new one and on an old one.
 

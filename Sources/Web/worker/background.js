@@ -6,6 +6,7 @@ import * as files from "../files/requests.js";
 import * as destroyed from "../history/destroyed.js";
 import { openClient } from "../session/client.js";
 import { provide } from "../session/late.js";
+import * as fileTasks from "../session/file-tasks.js";
 import * as linking from "../session/linking.js";
 import * as newMembers from "../session/new-members.js";
 import * as restores from "../session/restores.js";
@@ -16,6 +17,7 @@ const waitMaxMs = 20_000;
 const shownMax = 5;
 
 provide({
+    "./file-tasks.js": fileTasks,
     "./linking.js": linking, "./new-members.js": newMembers, "./restores.js": restores,
     "../device/recovery.js": recovery, "../encryption/safety-number.js": safetyNumber, "../files/requests.js": files,
 });

@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from harness import nodes
+from harness import build, nodes
 from harness.waiting import wait_for
 from released.samples.browser import Browser
 from released.samples.stage import PASSWORD
@@ -132,3 +132,23 @@ def test_a_page_sends_a_file_with_one_tick_again(service):
     mira.tick("Back", "Sent")
     mira.leave()
     assert Terminal(service, "ada").save("mira", "plan.bin") == digest
+
+
+def test_the_sample_of_the_settings_is_followed(service):
+    sample = json.loads((build.ROOT / "Tests/released/records/missed-files").read_text())["settings"]
+    ada, bob, laptop = meet(service)
+    save(service)
+    laptop.to("ada", f"/send {make_file(service)[0]}")
+    numbers = ada.has("bob", "plan.bin")[1:], bob.has("ada", "plan.bin", "✓✓")[1:]
+    for terminal in ada, bob, laptop:
+        terminal.leave()
+    restore(service)
+    rows = ("ada", "sender", numbers[:1]), ("bob", "missed", numbers[1:]), ("bob", "owesReturn", ())
+    for device, word, number in rows:
+        values = " ".join([word, *number]), json.dumps(sample[word]).encode()
+        service.execute(device, "INSERT OR REPLACE INTO setting VALUES (?, ?)", *values)
+    ada, bob = Terminal(service, "ada"), Terminal(service, "bob")
+    ada.enter(f"/save {numbers[0]} {service.folder / 'saved'}")
+    ada.see("plan.bin was not saved")
+    write(ada, "bob", "Afterwards", bob)
+    assert "was not sent" not in bob.printed()

@@ -1,13 +1,13 @@
 import { joinBody, makeSlot, openKey, readBody } from "../../../Sources/Web/encryption/body.js";
 import { text, toHex, utf8 } from "../../../Sources/Web/encryption/bytes.js";
-import { append, emptyChain, head, makeEntry } from "../../../Sources/Web/encryption/chain.js";
+import { append, emptyChain, head, linkAnswer, makeEntry } from "../../../Sources/Web/encryption/chain.js";
 import { newContact } from "../../../Sources/Web/encryption/contact.js";
 import { readContent } from "../../../Sources/Web/encryption/content.js";
 import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { fileId, openFile, sealFile } from "../../../Sources/Web/encryption/file.js";
 import { openGroupMessage, sealGroupMessage } from "../../../Sources/Web/encryption/group-message.js";
 import { acceptSession, beginSession, who } from "../../../Sources/Web/encryption/handshake.js";
-import { linkAnswer, linkRequest } from "../../../Sources/Web/encryption/linking.js";
+import { linkRequest } from "../../../Sources/Web/encryption/linking.js";
 import { changeMembers, enterGroup, membersHash, signMembers } from "../../../Sources/Web/encryption/members.js";
 import { openMessage, sealMessage } from "../../../Sources/Web/encryption/message.js";
 import * as kem from "../../../Sources/Web/encryption/ml-kem.js";

@@ -2,13 +2,14 @@
 
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { states } from "../../../Sources/Web/encryption/report.js";
-import { answerFileRequest } from "../../../Sources/Web/files/requests.js";
+import { answerFileRequest, tellOfMiss } from "../../../Sources/Web/files/requests.js";
 import { Database, DatabaseClosed } from "../../../Sources/Web/history/database.js";
 import { openDatabase } from "../../../Sources/Web/history/schema.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { completed, result } from "../../../Sources/Web/history/transaction.js";
 import { savedOf } from "../../../Sources/Web/history/transfer.js";
 import { same, test } from "../suite.js";
+import { load } from "../vectors.js";
 
 const account = { user: "mira", device: "7" };
 
@@ -308,6 +309,20 @@ if (typeof document !== "undefined") {
         await save(database, [received(3, { ...answer, gone: true }, { chat: "eve", author: "eve" })]);
         await save(database, [received(4, answer)]);
         same((await database.entriesWith(theirs.id))[0].fileState, "back");
+    }));
+
+    test("only a reader can say that it has missed a file, and only once", () => withDatabase(async (database) => {
+        const { browser: sample } = await load("../released/records/missed-files");
+        const mine = { type: "file", id: new Uint8Array(32).fill(1), size: 1n };
+        await save(database, [own(1, mine)]);
+        const counts = [];
+        for (const from of ["eve", "jonas", "jonas"]) {
+            await tellOfMiss(/** @type {any} */ (null), database, account, { missed: mine.id, from });
+            counts.push((await database.entries("jonas")).filter(({ event }) => event?.event === sample.event).length);
+        }
+        same(counts, [0, 1, 1]);
+        const [entry] = await database.entriesWith(mine.id);
+        same({ ...entry, ...sample.entry }, entry);
     }));
 
     test("a new device gets the history before its own messages, without those that disappear", async () => {

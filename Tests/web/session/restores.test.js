@@ -80,6 +80,7 @@ test("restores: the notice appears when a device is gone that has not connected 
     state.changeSelf({ changedAtMs: 1 });
     await followRestore(/** @type {any} */ ({ state }), history([]), lostTime, true);
     same(state.self.awaitedDevices, await load("../released/records/awaited-devices"));
+    same(state.self.owesReturn, (await load("../released/records/missed-files")).browser.self.owesReturn);
     await markOrphans(state, history([]), [{ device: "1" }, { device: "7" }]);
     same(state.self.isRestoreNew, undefined);
     await markOrphans(state, history([]), [{ device: "1" }]);

@@ -58,6 +58,8 @@ extension RoostClient {
     /// linked already, which calls ``linkDevice(code:)``.
     public func startLinking() async throws(Failure) -> String {
         try await wait(to: "start linking") { state == .ready || state == .needsLink }
+        // A new code must not replace the one with which this device was added meanwhile.
+        if state == .needsLink { try await refreshKeys(of: try ownChain().user) }
         guard state == .needsLink else { throw .invalid(reason: "this device is linked already") }
         if deviceChanges.link != .offered { deviceChanges.link = nil }
         guard let code = try step({ _ in machine?.startLinking(now: now) }) else { throw .notLoggedIn }

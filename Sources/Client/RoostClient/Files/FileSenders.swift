@@ -32,7 +32,7 @@ enum FileSenders {
             for (author, files) in awaited where !Task.isCancelled {
                 guard let present = await devices(of: author, client) else { continue }
                 for file in files where !present.contains("\(file.device)") {
-                    try client.step { try client.exchangeFiles(in: $0) { $0.giveUp(file.message) } }
+                    try client.step { try client.changeFiles(in: $0) { $0.senderGone(of: file.message) } }
                 }
             }
             return !awaited.isEmpty
@@ -70,7 +70,7 @@ enum FileSenders {
         }
         let messages: [RoostClient.Message] = try step.history.messages(withFile: id)
         guard !messages.contains(where: { $0.author == reader.text }), let message = messages.first(where: isReader),
-            let file = try step.history.file(of: message.id)
+            let file = try step.history.file(of: message.id), try step.history.noteMiss(of: message.id)
         else { return }
         try client.exchangeFiles(in: step) { $0.missed(file, of: message.id, by: reader.text) }
     }

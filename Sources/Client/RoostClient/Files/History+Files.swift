@@ -37,10 +37,18 @@ extension History {
         try setValue(device, named: "sender \(message)")
     }
 
+    /// A reader cannot get the file of an own message. Returns whether that is news.
+    func noteMiss(of message: Message.ID) throws -> Bool {
+        guard try value(Bool.self, named: "missed \(message)") == nil else { return false }
+        try setValue(true, named: "missed \(message)")
+        return true
+    }
+
     func forgetFile(of message: Message.ID) throws {
         try setUpload(nil, of: message)
         try setSavedPath(nil, of: message)
         try setSender(nil, of: message)
+        try setValue(nil, named: "missed \(message)")
     }
 
     /// Queues an upload of the file that an own message names, if any. Returns false if too many wait.

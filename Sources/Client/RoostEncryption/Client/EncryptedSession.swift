@@ -127,7 +127,7 @@ public struct EncryptedSession: Equatable, Sendable {
 
     /// The backlog has arrived.
     public mutating func drained(now: WallTime, random: inout some Randomness) -> [Action] {
-        forgetOld(now: now)
+        forgetOld(now: now, waiting: Set(awaitedChains + groupItems.values.joined().map(\.sender)))
         beginChecks()
         // A later try than this was planned by a clock that has been set back since.
         let latest = now + UnreadMessage.pause
@@ -140,9 +140,9 @@ public struct EncryptedSession: Equatable, Sendable {
     }
 
     /// Everything that was sent before has arrived: forgets the keys of removed devices, old prekeys and old copies.
-    private mutating func forgetOld(now: WallTime) {
+    private mutating func forgetOld(now: WallTime, waiting: Set<UserName> = []) {
         link.drainedAt = now
-        keys.drained(now: now, waiting: Set(awaitedChains + groupItems.values.joined().map(\.sender)))
+        keys.drained(now: now, waiting: waiting)
         copies.dropOld(now: now, sparing: drafts)
     }
 

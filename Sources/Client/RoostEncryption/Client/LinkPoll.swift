@@ -6,8 +6,8 @@ struct LinkPoll: Equatable, Sendable {
         case waits
         case offered
         case answered(tag: [UInt8])
-        /// The nodes no longer show the request.
-        case ended(kept: Linking?)
+        /// The nodes no longer show the request. An old device may have taken the code at the last moment.
+        case ended(kept: Linking)
     }
 
     private static let pause: TimeSpan = .seconds(1)
@@ -51,8 +51,8 @@ struct LinkPoll: Equatable, Sendable {
         case .unavailable, .refused("RATE_LIMITED", _): return .waits
         default:
             isOffered = false
-            // An old device may have taken the code at the last moment.
-            return .ended(kept: keys.isAdded ? nil : Linking(code: linking.code, startedAt: 0))
+            if keys.isAdded { nextAt = .highest }
+            return .ended(kept: Linking(code: linking.code, startedAt: 0))
         }
     }
 

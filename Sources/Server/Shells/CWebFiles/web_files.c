@@ -456,6 +456,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/session/connection.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/session/file-tasks.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/session/late.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/session/leader.js"

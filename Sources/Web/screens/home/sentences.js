@@ -1,5 +1,4 @@
 import { callLine } from "../../calls/lines.js";
-import { safeName } from "../../files/file-name.js";
 import { isCall } from "../../history/calls.js";
 import { withoutMarks } from "../../history/markup.js";
 import { readPoll } from "../../history/poll.js";
@@ -124,8 +123,8 @@ function eventSentence(home, { chat, author, note, event = { event: note }, atMs
         case "blocked":
             return t("Your block of {name} has dropped any messages that were waiting for this device", { name });
         case "fileLost":
-            return t("A reader cannot get your file “{name}”: the server no longer has it. Send it again",
-                { name: isolate(safeName(`${event.name || t("File")}`)) });
+            return t("A reader cannot get your file of {time}: the server no longer has it. Send it again",
+                { time: fullDate(event.sentAtMs) });
         case "changeLost": return t("Your edit, deletion, reaction or vote did not reach everybody");
         case "unchanged": return t("Your change was not accepted. {reason}", { reason: reasonOf(event.code) });
         default: return t("Something happened that this version of Roost does not know");

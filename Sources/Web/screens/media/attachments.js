@@ -22,6 +22,9 @@ const unreadable = /** @type {Set<string>} */ (new Set());
 /** @param {NamedFile} [file] */
 export const isTile = (file) => !!file && isVisual(file) && !unreadable.has(keyOf(file));
 
+/** @param {NamedFile} file */
+const isLoadedAtOnce = (file) => isTile(file) && kindOf(file) !== "video" && file.size <= loadedBytesMax;
+
 /**
  * Each part stays a message, with its own menu, reactions and tick.
  *
@@ -54,8 +57,8 @@ export function drawFile(home, item) {
         return act().catch((error) => showProblem(problem, error));
     };
     // A request and its answer draw the message again. The attempt also finds out whether an answer can still come.
-    if (item.fileState === "asked") void attempt(() => loadFile(home, file));
     if (item.fileState === "gone") problem.append(reasonOf("MEDIA_GONE"));
+    if (item.fileState === "asked" && !isLoadedAtOnce(file)) void attempt(() => loadFile(home, file));
     if (isTile(file)) return make("div", {}, drawTile(home, item, attempt, problem), problem);
     const click = () => attempt(() => save(home, file));
     const kind = kindOf(file);
@@ -93,7 +96,7 @@ function drawTile(home, item, attempt, problem) {
         unreadable.add(keyOf(file));
         home.note();
     });
-    const isLoaded = !isVideo && file.size <= loadedBytesMax;
+    const isLoaded = isLoadedAtOnce(file);
     if (isLoaded) void attempt(load);
     const click = () => attempt(async () => (await import("./gallery.js")).openGallery(home, item.chat, +item.key));
     const label = isVideo ? t("Play the video {name}", { name }) : t("Open the photo {name}", { name });

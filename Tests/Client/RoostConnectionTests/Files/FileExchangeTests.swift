@@ -94,6 +94,24 @@ private let hens = "~5f0c2a91d3e4b687"
         #expect(device.exchange.wanted.isEmpty)
     }
 
+    @Test func `a device tries once more when the sender's is gone, and then tells the author`() throws {
+        _ = try device.save()
+        _ = device.exchange.downloadEnded(of: 1, .failure(.gone))
+        device.exchange.senderGone(of: 1)
+        try device.restart()
+        let due = try #require(device.exchange.wanted.first)
+        let sample = URL(filePath: #filePath).appending(path: "../../../../released/records/missed-files")
+        let fields = try #require(
+            JSONSerialization.jsonObject(with: Data(contentsOf: sample.standardized)) as? [String: Any])
+        let stored = try #require(JSONSerialization.jsonObject(with: JSONEncoder().encode(due)) as? [String: Any])
+        for (name, value) in try #require(fields["wanted"] as? [String: Bool]) {
+            #expect(stored[name] as? Bool == value)
+        }
+        #expect(!due.isWaitingForSender)
+        let told: [FileExchange.Action] = [.tell(.notSaved(due, .gone)), .answer(photo, to: "alice", isThere: false)]
+        #expect(device.exchange.downloadEnded(of: 1, .failure(.gone)) == told)
+    }
+
     @Test func `an interrupted transfer changes nothing`() throws {
         _ = try device.save()
         let file = try #require(device.send())

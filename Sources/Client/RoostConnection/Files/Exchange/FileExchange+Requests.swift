@@ -55,15 +55,18 @@ extension FileExchange {
             wanted[index].mayAsk = false
             wanted[index].isWaitingForSender = true
             return [.request(wanted[index])]
+        case .failure(.gone) where wanted[index].isSenderGone == true:
+            // The author's other devices tell their person.
+            let file: WantedFile = wanted.remove(at: index)
+            return [.tell(.notSaved(file, .gone)), .answer(file.file.id, to: file.author, isThere: false)]
         case .failure(let failure): return [.tell(.notSaved(wanted.remove(at: index), failure))]
         }
     }
 
-    /// The device that has sent the file of a message is gone. The author's other devices tell their person.
-    public mutating func giveUp(_ message: Int64) -> [Action] {
-        guard let file = wanted.first(where: { $0.message == message && $0.isWaitingForSender }) else { return [] }
-        cancelDownload(of: message)
-        return [.tell(.notSaved(file, .gone)), .answer(file.file.id, to: file.author, isThere: false)]
+    /// The device that has sent the file of a message is gone. It may have uploaded it first, so one more try follows.
+    public mutating func senderGone(of message: Int64) {
+        guard let index = wanted.firstIndex(where: { $0.message == message && $0.isWaitingForSender }) else { return }
+        (wanted[index].isWaitingForSender, wanted[index].isSenderGone) = (false, true)
     }
 
     /// The sender of a file has uploaded it again, or no longer has it.

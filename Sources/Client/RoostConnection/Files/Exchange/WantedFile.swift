@@ -14,6 +14,8 @@ public struct WantedFile: Codable, Equatable, Sendable {
     public internal(set) var isWaitingForSender = false
     /// A device asks once, or the two could go on for ever. It does not ask itself.
     var mayAsk: Bool
+    /// Set if the device that was asked can no longer answer.
+    var isSenderGone: Bool?
 
     /// Describes the file of a message.
     public init(_ file: SharedFile, of message: Int64, by author: String, isFromThisDevice: Bool, to place: SavePlace) {

@@ -33,12 +33,10 @@ struct LinkResources: ClientFeature {
         let caller = try await access.caller(of: request)
         // The new device asks every two seconds.
         try access.limits.take(.mailbox, .account(caller.name))
-        guard let published = try await keys.keys(of: caller.name), let link = published.link else {
-            throw Denial.noLink
-        }
         // A device can be added only once, and may be away when that happens.
-        let isAdded: Bool = link.device == caller.device && published.device(link.device) != nil
-        guard isAdded || WallClock.now < link.endsAt else { throw Denial.noLink }
+        guard let link = try await keys.keys(of: caller.name)?.link,
+            WallClock.now < link.endsAt || link.device == caller.device && link.answer != nil
+        else { throw Denial.noLink }
         let answer = Link(
             device: String(link.device), keys: Data(link.keys), request: Data(link.request),
             answer: link.answer.map { Data($0) })
