@@ -125,7 +125,7 @@ export const inParts = (items, size) =>
  * @property {{ code: string, endsAtMs: number, answer?: Uint8Array }} [linking]
  * @property {Uint8Array} [recovered] The identity that a recovery code has shown to be genuine.
  * @property {Record<string, string>} [proofs] That the nodes have accepted the own chain's entries, by verb and device.
- * @property {number} [unlistedAtMs] When it last connected before it was linked, by its own clock.
+ * @property {number} [unlistedAtMs] When it first connected, by its own clock. Messages wait for it from then on.
  * @property {number} [linkedByMs] The nodes' time of its first `sent`, or of the first message of its account to itself.
  * @property {string} [knownCode] The id of the recovery code that the person has made, used or confirmed here.
  * @property {string[]} newDevices Devices of the account that the person has not looked at.

@@ -63,7 +63,8 @@ export async function lead({ account, database, api, node, share, term, socket }
         device, api, node, socket,
         async prepare(welcome) {
             logins = undefined;
-            if (!device.state.isListed) device.state.changeSelf({ unlistedAtMs: device.state.nowMs });
+            const { isListed, self: { unlistedAtMs = device.state.nowMs } } = device.state;
+            if (!isListed) device.state.changeSelf({ unlistedAtMs });
             const { lostMs = [], restores: known = [] } = device.state.self;
             const ends = [0, lostMs[1], ...known.map(({ restoredAtMs }) => restoredAtMs)];
             // Nodes of release 0.7 name only the own home.

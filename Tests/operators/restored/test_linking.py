@@ -7,6 +7,7 @@ import pytest
 from released.samples.clock import Clock
 from released.samples.terminal import Terminal
 
+from .test_devices import restore, save, write
 from .test_missed import sign_up
 from .test_other_devices import log_in
 
@@ -41,3 +42,22 @@ def test_it_says_what_to_do_if_another_request_has_replaced_its_answer(service):
     add_absent(service)
     log_in(service, "bob-tablet")
     Terminal(service, "bob-laptop").see("the confirmation is lost: log out, log in")
+
+
+def test_it_gets_what_was_written_since_its_login_although_a_restore_has_lost_that(service):
+    ada, bob = sign_up(service, "ada"), sign_up(service, "bob")
+    laptop, code = log_in(service, "bob-laptop")
+    laptop.leave()
+    save(service)
+    bob.enter(f"/add-device {code}")
+    ada.write("bob", "Between")
+    ada.has("bob", "Between", "✓✓")
+    ada.leave()
+    restore(service)
+    write(bob, "ada", "Back")
+    laptop = Terminal(service, "bob-laptop")
+    laptop.see("This device is new")
+    assert "is linked" in bob.enter(f"/add-device {code}").replace("is linked already", "")
+    laptop.see("this device is linked")
+    write(Terminal(service, "ada"), "bob", "Afterwards", laptop)
+    assert "Between" in str(laptop.history("ada"))

@@ -94,10 +94,11 @@ extension RoostClient {
         }
         let before = linkedDevices
         try await changeDevices { try machine?.addDevice(code: code) }
-        guard let added = linkedDevices.first(where: { !before.contains($0) }) else {
-            throw .invalid(reason: "that device is linked already")
-        }
-        return added.rawValue
+        if let added = linkedDevices.first(where: { !before.contains($0) }) { return added.rawValue }
+        // It was in the chain, but may have lacked the answer, as after a restore.
+        let asker: String? = try await request(.GET, "/v1/me/link", as: [String: String].self)["device"]
+        guard let id = asker.flatMap({ Device.ID($0) }) else { throw .invalid(reason: "that device is linked already") }
+        return id
     }
 
     /// On a new device, if all others are lost: removes them and makes new keys for the account. Contacts are warned,

@@ -17,8 +17,12 @@ struct EarlierMessages {
 
     init(_ history: History) { self.history = history }
 
-    /// The device connects, and is not linked yet. It does not know the nodes' clock.
-    func noteStart() throws { try history.setValue(history.now, named: EarlierMessages.startName) }
+    /// The device connects, and is not linked yet. The nodes keep messages for it from its login on, so only the first
+    /// time counts. It does not know their clock.
+    func noteStart() throws {
+        guard try history.value(Int64.self, named: EarlierMessages.startName) == nil else { return }
+        try history.setValue(history.now, named: EarlierMessages.startName)
+    }
 
     /// The own clock may be fast. The linking device writes to this one at once, and that message has the nodes' time.
     /// After a recovery, this one writes first.
