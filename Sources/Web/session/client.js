@@ -130,6 +130,8 @@ export async function openClient(options) {
         },
         /** @param {import("../history/body.js").NamedFile} file */
         loadFile: async (file) => (await load("../files/requests.js")).loadFile(api, database, file, share),
+        /** @param {Uint8Array} id Of a file that this browser has sent. */
+        sourceOf: (id) => database.source(id),
         /** Asks the server what was read on other devices meanwhile. */
         async compareUnread() {
             const chats = await database.chats();

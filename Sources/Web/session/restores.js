@@ -73,7 +73,9 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
     const hasMarked = mark(state, past, new Set(copies.map(({ id }) => id)));
     const oldestMs = (isGuess ? [...own.values()] : []).filter((one) => one.id !== undefined && hasOneTick(one))
         .reduce((first, { atMs }) => Math.min(first, atMs), fromMs);
-    if (hasLost || hasMarked || oldestMs < fromMs || (isOwn && (isRewind || changedAtMs >= fromMs))) {
+    // Senders may not know of a device that waits for its link, and then repeat nothing for it.
+    const hasWaited = !state.isListed && !!state.self.linking;
+    if (hasLost || hasMarked || oldestMs < fromMs || (isOwn && (isRewind || changedAtMs >= fromMs || hasWaited))) {
         state.changeSelf({ isRestoreNew: true, lostSinceMs: Math.min(oldestMs, backupAtMs || Infinity) });
     } else if (isOwn) {
         const added = (state.isListed ? state.readers(state.user) : [])

@@ -57,6 +57,7 @@ def test_it_gets_what_was_written_since_its_login_although_a_restore_has_lost_th
     write(bob, "ada", "Back")
     laptop = Terminal(service, "bob-laptop")
     laptop.see("This device is new")
+    laptop.see("was restored from a backup")
     assert "is linked" in bob.enter(f"/add-device {code}").replace("is linked already", "")
     laptop.see("this device is linked")
     write(Terminal(service, "ada"), "bob", "Afterwards", laptop)

@@ -72,6 +72,8 @@ package struct Restores {
     }
 
     private func receive(_ welcome: ServerFrame.Welcome, _ machine: inout DeviceMachine?) throws {
+        // Senders may not know of a device that waits for its link, and then repeat nothing for it.
+        let hasWaited: Bool = try machine?.encryption.isListed == false && EarlierMessages(history).start() != nil
         if machine?.encryption.isListed == false { try EarlierMessages(history).noteStart() }
         let own: Known = Known(LostTime(backupAt: welcome.backupAt, restoredAt: welcome.restoredAt, generation: 1))
         // Nodes of release 0.7 name only the own home.
@@ -89,7 +91,7 @@ package struct Restores {
             machine?.repeatReads()
             let changedAt: Int64 = try history.value(Int64.self, named: Restores.changeName) ?? .max
             let since: Int64 = try known.first { $0.end == own.end }?.doubted?.lowerBound ?? own.start
-            hasLost = hasLost || own.isRewind || changedAt >= since
+            hasLost = hasLost || own.isRewind || changedAt >= since || hasWaited
             if !hasLost { history.emit(.notice(.databaseRestored)) }
             if !hasLost, isNews { try AwaitedDevices(history).add(othersOf: machine, after: own.end) }
         }

@@ -80,8 +80,11 @@ struct ConnectionState: Equatable, Sendable {
     /// Whether the last answer is too old to begin a session. A missing prekey is looked for once for each draft.
     func needsPrekey(of reader: Reader, for draft: Draft, now: WallTime) -> Bool {
         guard let fetched = fetched[reader.user] else { return true }
-        return fetched.prekeys[reader] == nil && fetched.nextID <= draft.id
-            || now.since(fetched.at) >= EncryptedSession.prekeysFresh
+        return fetched.prekeys[reader] == nil && fetched.nextID <= draft.id || isOutdated(reader.user, now: now)
+    }
+
+    func isOutdated(_ user: UserName, now: WallTime) -> Bool {
+        now.since(fetched[user]?.at ?? 0) >= EncryptedSession.prekeysFresh
     }
 }
 

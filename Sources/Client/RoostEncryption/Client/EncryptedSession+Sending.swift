@@ -160,6 +160,8 @@ extension EncryptedSession {
                 id: draft.id, message: sealed.id, to: draft.to, body: body, isControl: draft.isControl,
                 lifetimeSeconds: draft.lifetimeSeconds, seenOwn: sealed.view.own, seenOther: sealed.view.other)
             output.transaction.append(.post(post))
+            // Only accepted contacts are told of a new device. After a restore, copies go only to known ones.
+            if draft.isComposed, link.isOutdated(other, now: now) { fetchKeys(of: other) }
             return true
         } catch {
             // Mostly nobody has a prekey yet.

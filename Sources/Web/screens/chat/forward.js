@@ -34,7 +34,7 @@ export function forward(home, entry) {
         if (chosen.length === 0) throw new Refusal("NO_CHAT_CHOSEN", "choose a chat");
         const source = entry.file && await home.client.loadFile(entry.file);
         for (const { name, box } of chosen) {
-            await sendCopy(home, entry, name, source);
+            await sendCopy(home, entry, name, source, true);
             // A second attempt must not repeat this one.
             box.checked = false;
         }
@@ -56,8 +56,9 @@ export function forward(home, entry) {
  * @param {Entry} entry
  * @param {string} to
  * @param {Blob} [source]
+ * @param {boolean} [forwarded]
  */
-async function sendCopy(home, { text, file }, to, source) {
+export async function sendCopy(home, { text, file }, to, source, forwarded) {
     const copy = source && await uploadFile(home.api, source, { lifetimeS: home.chats.get(to)?.lifetimeS });
-    await home.send({ to, body: { text, file: copy && { ...file, ...copy } }, forwarded: true, source });
+    await home.send({ to, body: { text, file: copy && { ...file, ...copy } }, forwarded, source });
 }

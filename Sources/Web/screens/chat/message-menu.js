@@ -9,6 +9,7 @@ import { clock, explain } from "../../wording/words.js";
 import { isGroup } from "../home/home.js";
 import { preview } from "../home/sentences.js";
 import { isEditable } from "./composer.js";
+import { forward, sendCopy } from "./forward.js";
 import { isSent } from "./message.js";
 
 /** @typedef {import("../../history/entry.js").Entry} Entry */
@@ -21,6 +22,8 @@ const reactions = ["❤️", "👍", "😂", "😮", "😢", "🙏"];
 
 /** What one can do with a message. One menu and one set of buttons serve all messages. */
 export class MessageMenu {
+    /** The keys of the entries that are being sent again. */
+    #repeating = /** @type {Set<number>} */ (new Set());
     /**
      * The open message.
      *
@@ -99,7 +102,6 @@ export class MessageMenu {
         const isText = entry.type === "text";
         const hasLeft = isSent(this.#home, entry);
         const canAnswer = isText && hasLeft && entry.message !== undefined && this.#home.reaches(entry.chat);
-        const forward = async () => (await import("./forward.js")).forward(this.#home, entry);
         const choose = async () => (await import("./any-reaction.js")).chooseReaction((text) => this.#set(entry, text));
         /**
          * @param {import("../../elements/make.js").Child[]} content
@@ -124,7 +126,7 @@ export class MessageMenu {
                 reactions.map(react), item([icon("plus")], choose, { "aria-label": t("Choose a reaction") })),
             canAnswer && !this.#home.barrierOf(entry.chat)
                 && item([icon("reply", "flip"), t("Reply")], () => this.#composer.reply(entry)),
-            isText && item([icon("forward", "flip"), t("Forward")], forward),
+            isText && item([icon("forward", "flip"), t("Forward")], () => forward(this.#home, entry)),
             isText && !entry.file && item([icon("copy"), t("Copy text")], () => void copy(entry.text)),
             this.canEdit(entry) && item([icon("edit"), t("Edit")], () => this.#composer.edit(entry)),
             isOwn && canAnswer && item([icon("info"), t("Who has it")], () => void this.readers(entry)),
@@ -187,10 +189,19 @@ export class MessageMenu {
      * @param {Entry} entry
      */
     async sendAgain(entry) {
-        const { chat: to, text, file, isForwarded: forwarded } = entry;
-        await this.#home.send({ to, body: { text, file }, forwarded });
-        // The new message needs the copy of the file, which would go with the entry.
-        await this.#home.client.remove({ ...entry, file: undefined });
+        const { key, chat, file, isForwarded } = entry;
+        const { client } = this.#home;
+        if (this.#repeating.has(key)) return;
+        this.#repeating.add(key);
+        try {
+            // What has lost the message may have lost its file too.
+            const source = file && (await client.sourceOf(file.id) ?? await client.loadFile(file));
+            await sendCopy(this.#home, entry, chat, source, isForwarded);
+            await client.remove(entry);
+        } catch (error) {
+            toast(explain(error));
+        }
+        this.#repeating.delete(key);
     }
 
     /**
