@@ -88,18 +88,19 @@ export async function answerFileRequest(api, database, { user }, { file: id, fro
 /**
  * Tells the author, once, that a reader cannot get a file. The line names no file, because it outlasts the message.
  *
- * @param {Api} api
  * @param {Database} database
  * @param {{ user: string }} account
  * @param {{ missed: Uint8Array, from: string }} news
+ * @param {(group: string) => Promise<string[]>} membersOf After a restore, the nodes do not know who got a message.
  */
-export async function tellOfMiss(api, database, { user }, { missed: id, from }) {
+export async function tellOfMiss(database, { user }, { missed: id, from }, membersOf) {
     const entries = await database.entriesWith(id);
     // Then this account is the reader.
     if (entries.some(({ author }) => author === from)) return undefined;
     for (const entry of entries) {
         const { key, chat, author, atMs, isFileMissed } = entry;
-        if (author !== user || isFileMissed || !(await hasGot(api, entry, from))) continue;
+        if (author !== user || isFileMissed) continue;
+        if (chat.startsWith("~") ? !(await membersOf(chat)).includes(from) : chat !== from) continue;
         return database.change(async (changes) => {
             await changes.amend(key, { isFileMissed: true });
             const event = { event: "fileLost", sentAtMs: atMs };

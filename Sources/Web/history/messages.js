@@ -168,8 +168,10 @@ export class Messages {
                 if (name === author) this.#store.addTask({ file: content.id, from: author });
                 return undefined;
             case "file answer":
-                // Either side may have said it.
-                if (content.gone && name !== this.#user) this.#store.addTask({ missed: content.id, from: name });
+                // Either side may have said it. Release 0.7 takes the task for an empty `forget`.
+                if (content.gone && name !== this.#user) {
+                    this.#store.addTask({ missed: content.id, from: name, forget: [] });
+                }
                 return this.#store.takeFileAnswer(content.id, author, content.gone);
         }
         return undefined;

@@ -13,7 +13,7 @@ import { writersAfter } from "./writers.js";
  * upload a file again, to tell of one that a reader has missed, or to load the history.
  *
  * @typedef {{ to: string, content: Message["content"] } | { forget: string[], release?: Uint8Array } |
- *     { file: Uint8Array, from: string, isUnasked?: true } | { missed: Uint8Array, from: string } |
+ *     { file: Uint8Array, from: string, isUnasked?: true } | { missed: Uint8Array, from: string, forget: string[] } |
  *     { history: import("./body.js").NamedFile } | { chat: string, opened: string[] }} Task
  */
 

@@ -1,5 +1,6 @@
 import { Refusal } from "../api/api.js";
 import { compose } from "../device/sending.js";
+import { groupOf } from "../device/state.js";
 import { downloadFile } from "../files/download.js";
 import { answerFileRequest, releaseFile, tellOfMiss } from "../files/requests.js";
 import { deleteFile } from "../files/upload.js";
@@ -28,10 +29,12 @@ import { deleteFile } from "../files/upload.js";
 export async function runFileTask(means, key, task) {
     const { api, database, account, connection, report } = means;
     const answer = "file" in task && await answerFileRequest(api, database, account, task);
-    const changed = "missed" in task && await tellOfMiss(api, database, account, task);
+    const membersOf = (/** @type {string} */ group) =>
+        connection.ask(({ state }) => groupOf(state, group)?.members.members ?? []);
+    const changed = "missed" in task && await tellOfMiss(database, account, task, membersOf);
     if (changed) report(changed);
     if ("history" in task) await loadHistory(means, task.history);
-    if ("forget" in task && task.release) await releaseFile(api, database, account, task.release);
+    if ("release" in task && task.release) await releaseFile(api, database, account, task.release);
     connection.do(({ state }) => {
         if (answer && "file" in task && !task.isUnasked) compose(state, task.from, answer);
         state.updates.push({ type: "done", key });

@@ -314,11 +314,11 @@ if (typeof document !== "undefined") {
     test("only a reader can say that it has missed a file, and only once", () => withDatabase(async (database) => {
         const { browser: sample } = await load("../released/records/missed-files");
         const mine = { type: "file", id: new Uint8Array(32).fill(1), size: 1n };
-        await save(database, [own(1, mine)]);
+        await save(database, [received(1, mine, { id: 1, author: account.user, chat: "~hens", received: undefined })]);
         const counts = [];
         for (const from of ["eve", "jonas", "jonas"]) {
-            await tellOfMiss(/** @type {any} */ (null), database, account, { missed: mine.id, from });
-            counts.push((await database.entries("jonas")).filter(({ event }) => event?.event === sample.event).length);
+            await tellOfMiss(database, account, { missed: mine.id, from }, async () => ["jonas", "mira"]);
+            counts.push((await database.entries("~hens")).filter(({ event }) => event?.event === sample.event).length);
         }
         same(counts, [0, 1, 1]);
         const [entry] = await database.entriesWith(mine.id);

@@ -13,6 +13,8 @@ struct DeviceChanges {
     /// Kept in memory only, and only during a change.
     var password: String?
     var outcome: Result<Void, RoostClient.Failure>?
+    /// The device whose request this one has answered last. It may have been in the chain before.
+    var answered: RoostClient.Device.ID?
 
     /// The nodes no longer have this device's request. A device can be added only once.
     mutating func endLink(isAdded: Bool) {

@@ -92,13 +92,9 @@ extension RoostClient {
         for device in try await devices() where device.isLinked && !device.isCurrent && device.addedAt == nil {
             try await changeDevices { try machine?.removeDevice(DeviceID(device.id)) }
         }
-        let before = linkedDevices
         try await changeDevices { try machine?.addDevice(code: code) }
-        if let added = linkedDevices.first(where: { !before.contains($0) }) { return added.rawValue }
-        // It was in the chain, but may have lacked the answer, as after a restore.
-        let asker: String? = try await request(.GET, "/v1/me/link", as: [String: String].self)["device"]
-        guard let id = asker.flatMap({ Device.ID($0) }) else { throw .invalid(reason: "that device is linked already") }
-        return id
+        guard let added = deviceChanges.answered else { throw .notLinked }
+        return added
     }
 
     /// On a new device, if all others are lost: removes them and makes new keys for the account. Contacts are warned,

@@ -72,6 +72,7 @@ extension RoostClient {
             try await request(.PUT, "/v1/me/link", Fields(keys: Data(keys), request: Data(tag)))
         case .answerLink(let device, let tag):
             try await request(.PUT, "/v1/me/link", Fields(device: String(device), answer: Data(tag)))
+            deviceChanges.answered = device.rawValue
         }
         return .done
     }

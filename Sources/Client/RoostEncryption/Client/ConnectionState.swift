@@ -18,6 +18,9 @@ struct ConnectionState: Equatable, Sendable {
     var fetching: Set<UserName> = []
     /// Of these, the ones to fetch again: the answer on its way may be too old.
     var fetchAgain: Set<UserName> = []
+    /// The accounts that were last asked for only because their keys were old. If that fails, messages go on.
+    var refreshing: Set<UserName> = []
+    var refreshedAt: [UserName: WallTime] = [:]
     /// The accounts whose last request was only for the chain.
     var withoutPrekeys: Set<UserName> = []
     var chains: ChainReader = ChainReader()
@@ -83,7 +86,28 @@ struct ConnectionState: Equatable, Sendable {
         return fetched.prekeys[reader] == nil && fetched.nextID <= draft.id || isOutdated(reader.user, now: now)
     }
 
-    func isOutdated(_ user: UserName, now: WallTime) -> Bool {
+    /// Returns whether the prekey of a device that was just added is still to come.
+    mutating func takePrekeys(_ answer: KeysAnswer, _ keys: KeyStore, nextID: UInt64, now: WallTime) -> Bool {
+        let readers: [Reader] = keys[answer.user].chain.readers.map { Reader(user: answer.user, device: $0.id) }
+        let prekeys: [Reader: [UInt8]] = readers.reduce(into: [:]) { $0[$1] = answer.prekeys[$1.device] }
+        fetched[answer.user] = FetchedPrekeys(at: now, nextID: nextID, prekeys: prekeys)
+        return readers.contains { (reader: Reader) -> Bool in
+            guard prekeys[reader] == nil, reader != Reader(user: keys.own.user, device: keys.own.device) else {
+                return false
+            }
+            return learnedAt[reader].map { now.since($0) < EncryptedSession.newDeviceTimeout } ?? false
+        }
+    }
+
+    /// Whether to fetch keys that no message waits for. After a failure, the next try comes a minute later.
+    mutating func takeRefresh(of user: UserName, now: WallTime) -> Bool {
+        guard isOutdated(user, now: now), refetchAt[user] == nil, now.since(refreshedAt[user] ?? 0) >= .seconds(60)
+        else { return false }
+        refreshedAt[user] = now
+        return true
+    }
+
+    private func isOutdated(_ user: UserName, now: WallTime) -> Bool {
         now.since(fetched[user]?.at ?? 0) >= EncryptedSession.prekeysFresh
     }
 }

@@ -54,6 +54,7 @@ extension EncryptedSession {
 
     mutating func fetchKeys(of user: UserName) {
         guard link.isOnline else { return }
+        link.refreshing.remove(user)
         guard link.fetching.insert(user).inserted else {
             link.fetchAgain.insert(user)
             return
@@ -79,6 +80,7 @@ extension EncryptedSession {
         link.refetchAt[user] = nil
         let unanswered = link.unanswered.removeValue(forKey: user) ?? 0
         let isCheck: Bool = link.checking.remove(user) != nil
+        let isRefresh: Bool = link.refreshing.remove(user) != nil
         switch answer {
         // The backlog may show that another device of this account has written to the former holder.
         case .keys(let shown) where shown.releasedAt > 0 && !link.hasDrained && people[user]?.holder.isGuessed == true:
@@ -112,6 +114,7 @@ extension EncryptedSession {
             // Each question for an unknown user counts against a limit.
             if !isCheck, code == "NO_KEYS" || !keys[user].chain.entries.isEmpty { backOff(user, now: now) }
             openWaiting(from: user, now: now)
+        case _ where isRefresh: break
         default:
             link.unanswered[user] = unanswered + 1
             // A group waits during the first four pauses.
@@ -143,7 +146,9 @@ extension EncryptedSession {
         let hasNews: Bool = !answer.entries.isEmpty && keys[user].chain.head != before.head
         let isComplete: Bool = !hasNews || keys[user].chain.entries.count >= answer.length
         guard isComplete, link.fetchAgain.remove(user) == nil else { return fetchKeys(of: user) }
-        if needsPrekeys(of: user) { takePrekeys(answer, now: now) }
+        if needsPrekeys(of: user), link.takePrekeys(answer, keys, nextID: nextID, now: now) {
+            scheduleRefetch(user, at: now + EncryptedSession.newDevicePause)
+        }
         if user == self.user, !isBehind {
             checkOwnChain(now: now)
             continueChange()
@@ -214,17 +219,6 @@ extension EncryptedSession {
         let view = ChainView(of: keys[user].chain, keys[user].chain)
         changePerson(user) { $0.mismatch = PersonState.Mismatch(view: view, to: user, isReported: true) }
         tell(.chainsDiffer(user))
-    }
-
-    private mutating func takePrekeys(_ answer: KeysAnswer, now: WallTime) {
-        let readers: [Reader] = keys[answer.user].chain.readers.map { Reader(user: answer.user, device: $0.id) }
-        let prekeys: [Reader: [UInt8]] = readers.reduce(into: [:]) { $0[$1] = answer.prekeys[$1.device] }
-        let isIncomplete: Bool = readers.contains { (reader: Reader) -> Bool in
-            guard prekeys[reader] == nil, reader != Reader(user: user, device: keys.own.device) else { return false }
-            return link.learnedAt[reader].map { now.since($0) < EncryptedSession.newDeviceTimeout } ?? false
-        }
-        link.fetched[answer.user] = FetchedPrekeys(at: now, nextID: nextID, prekeys: prekeys)
-        if isIncomplete { scheduleRefetch(answer.user, at: now + EncryptedSession.newDevicePause) }
     }
 
     /// The prekeys of those devices with which a session must begin. A bad one leaves out only its device.

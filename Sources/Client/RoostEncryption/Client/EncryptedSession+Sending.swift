@@ -161,7 +161,10 @@ extension EncryptedSession {
                 lifetimeSeconds: draft.lifetimeSeconds, seenOwn: sealed.view.own, seenOther: sealed.view.other)
             output.transaction.append(.post(post))
             // Only accepted contacts are told of a new device. After a restore, copies go only to known ones.
-            if draft.isComposed, link.isOutdated(other, now: now) { fetchKeys(of: other) }
+            if draft.isComposed, link.takeRefresh(of: other, now: now) {
+                fetchKeys(of: other)
+                link.refreshing.insert(other)
+            }
             return true
         } catch {
             // Mostly nobody has a prekey yet.

@@ -162,7 +162,14 @@ extension ChatSession {
             note("this device is linked: it can read and write now")
         } else if state == .needsLink, !status.needsLink {
             status.needsLink = true
-            await attempt { try await showLinkCode() }
+            await attempt {
+                do {
+                    try await showLinkCode()
+                } catch {
+                    // A device that was added while it was away needs no code.
+                    if await client.state != .ready { throw error }
+                }
+            }
         }
     }
 

@@ -28,6 +28,13 @@ import Testing
         #expect(counts == [1, 2])
     }
 
+    @Test func `messages go on with old keys that cannot be fetched again`() throws {
+        mallory.lie = { if case .fetchKeys = $0 { .unavailable } else { nil } }
+        try server.wait(seconds: 600)
+        for text in ["one", "two"] { try server.send(.text(text), from: mallory, to: Address(alice.user)) }
+        #expect(alice.shown.suffix(2) == [.text("one"), .text("two")])
+    }
+
     @Test(arguments: ["bob", "mallory"])
     func `a repair cannot move an erasure to another conversation`(shownAs name: String) throws {
         let tablet = try server.link(by: alice)

@@ -49,7 +49,9 @@ struct RestorationResources: AdminFeature {
     private func facts() async throws -> ClusterFactsAnswer {
         let record: EpochRecord = try await control.ring()
         guard record.restoration?.isUnderWay != true else {
-            throw Denial(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
+            throw Denial(
+                .conflict, "RESTORING",
+                "a restore is unfinished: let roost restore complete it first. After --closed, run roost reopen")
         }
         let versions: KnownVersions = await control.read { $0.versions }
         for member in record.members
