@@ -58,6 +58,8 @@ export class TestNode {
             "node", "--name", "web", "--data", this.#data, "--listen", this.#listen, "--peer-listen", this.#peerListen,
             // Hashes of passwords wait for idle processors, and a busy machine has few.
             "--admin-listen", "127.0.0.1:0", "--password-cost", "4",
+            // The scenarios together make more than the 200 accounts of a burst.
+            "--accounts-per-minute", "1000",
         ], { stdio: ["ignore", "pipe", "pipe"] });
         for (const output of [node.stdout, node.stderr]) {
             output.on("data", (/** @type {any} */ data) => (this.#log = (this.#log + data).slice(-20_000)));

@@ -74,7 +74,8 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
     const oldestMs = (isGuess ? [...own.values()] : []).filter((one) => one.id !== undefined && hasOneTick(one))
         .reduce((first, { atMs }) => Math.min(first, atMs), fromMs);
     // Senders may not know of a device that waits for its link, and then repeat nothing for it.
-    const hasWaited = !state.isListed && (state.self.unlistedAtMs ?? Infinity) < state.nowMs;
+    const { linking, unlistedAtMs = Infinity } = state.self;
+    const hasWaited = !state.isListed && (!!linking || unlistedAtMs < state.nowMs);
     if (hasLost || hasMarked || oldestMs < fromMs || (isOwn && (isRewind || changedAtMs >= fromMs || hasWaited))) {
         state.changeSelf({ isRestoreNew: true, lostSinceMs: Math.min(oldestMs, backupAtMs || Infinity) });
     } else if (isOwn) {

@@ -99,7 +99,7 @@ struct ConnectionState: Equatable, Sendable {
         }
     }
 
-    /// Whether to fetch keys that no message waits for. After a failure, the next try comes a minute later.
+    /// Whether to fetch keys that no message waits for. After a failure, a message a minute later tries again.
     mutating func takeRefresh(of user: UserName, now: WallTime) -> Bool {
         guard isOutdated(user, now: now), refetchAt[user] == nil, now.since(refreshedAt[user] ?? 0) >= .seconds(60)
         else { return false }
