@@ -10,25 +10,19 @@ from released.samples.browser import Browser
 from released.samples.stage import PASSWORD
 from released.samples.terminal import Terminal
 
-from .service import Service
-
 pytestmark = pytest.mark.needs("chromium")
 
 
 @pytest.fixture
-def people(own_network, roost, port):
-    with Service(roost, roost, port) as service:
-        service.start(1)
-        service.operate("init", "--expect", 1, "--slots", 8)
-        service.wait_until_ready()
-        login = "--register", "--password", PASSWORD, "--node", service.nodes[0].url
-        ada, eve = Terminal(service, "ada", *login), Terminal(service, "eve", *login)
-        mira = Browser(service, "mira")
-        mira.open()
-        mira.sign_up()
-        for terminal in ada, eve:
-            terminal.see("connected to")
-        yield service, ada, eve, mira
+def people(service):
+    login = "--register", "--password", PASSWORD, "--node", service.nodes[0].url
+    ada, eve = Terminal(service, "ada", *login), Terminal(service, "eve", *login)
+    mira = Browser(service, "mira")
+    mira.open()
+    mira.sign_up()
+    for terminal in ada, eve:
+        terminal.see("connected to")
+    return service, ada, eve, mira
 
 
 def restore(service):
