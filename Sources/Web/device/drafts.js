@@ -1,4 +1,6 @@
-import { contentBytesMax, isControl, writeContent } from "../encryption/content.js";
+import { isRecoveryCode } from "../encryption/chain.js";
+import { contentBytesMax, isControl, readContent, writeContent } from "../encryption/content.js";
+import { isGroup } from "./state.js";
 
 // Messages that wait to be encrypted.
 
@@ -27,8 +29,33 @@ export function write(state, to, content, options) {
     return id;
 }
 
+/** @param {State} state @param {string} user Two ticks speak for one device, which may have been removed since. */
+export function hasHadSeveralDevices({ contacts }, user) {
+    const { devices = new Map(), removed = new Map() } = contacts.get(user)?.chain ?? {};
+    return [...devices.keys(), ...removed.keys()].filter((device) => !isRecoveryCode(device)).length > 1;
+}
+
+/**
+ * If a person and this account never had a second device, it drops the copies to there that have two ticks, and the
+ * lists that name no others.
+ *
+ * @param {State} state
+ * @param {string} to
+ */
+export function dropNeedless(state, to) {
+    if (isGroup(to) || [to, state.user].some((user) => hasHadSeveralDevices(state, user))) return;
+    const lists = state.drafts.all.filter((draft) => draft.to === to && draft.aheadOf && !draft.posted);
+    for (const { id, json, aheadOf = [] } of lists) {
+        const { messages } = readContent(json);
+        const needless = aheadOf.filter((_, index) => messages[index].delivered);
+        if (needless.length === aheadOf.length) needless.push(id);
+        for (const one of needless) if (!state.drafts.get(one)?.posted) state.drafts.delete(one);
+    }
+}
+
 /** @param {State} state @param {string} to @param {string} code */
 export function refuseDrafts(state, to, code) {
+    dropNeedless(state, to);
     for (const draft of state.drafts.all) if (draft.to === to && !draft.posted) refuse(state, draft.id, code);
 }
 

@@ -5,7 +5,7 @@ import { isRenewalDue } from "../encryption/sessions.js";
 import { compareChains } from "../encryption/views.js";
 import { ticks } from "../history/ticks.js";
 import { admit, keepCopy } from "./copies.js";
-import { refuse, write } from "./drafts.js";
+import { dropNeedless, refuse, write } from "./drafts.js";
 import { fetchKeys, isFresh, needKeys } from "./fetching.js";
 import { isUnchecked, meet } from "./going-back.js";
 import { awaitEcho } from "./reports.js";
@@ -67,6 +67,7 @@ export async function sealDrafts(state, isPaused, post) {
     const drafts = unposted();
     const waiting = new Set();
     for (const draft of drafts) {
+        if (!state.drafts.get(draft.id)) continue;
         if (hasNewHolder(state.people.get(draft.to)) && continuesMessage(readContent(draft.json))) {
             refuse(state, draft.id, draft.turn === "again" ? undefined : "NEW_HOLDER");
             continue;
@@ -115,7 +116,10 @@ async function sealForPerson(state, draft) {
     const { link, user } = state;
     const isHeld = !draft.only && hasNewHolder(state.people.get(to));
     // The person's agreement to another identity would not let a copy go.
-    if (draft.turn === "again" && (isHeld || state.people.get(to)?.newIdentity)) return refuse(state, id);
+    if (draft.turn === "again" && (isHeld || state.people.get(to)?.newIdentity)) {
+        if (draft.aheadOf) dropNeedless(state, to);
+        return state.drafts.get(id) && refuse(state, id);
+    }
     // The first backlog after a restore may tell of a lost identity.
     if (isHeld || state.isBlocked(to) || isUnchecked(state, user)) return undefined;
     // The backlog may delete a message. And its old view would tell readers that the chain's lost end will not come.
@@ -126,7 +130,8 @@ async function sealForPerson(state, draft) {
     if (asks) needKeys(state, to);
     if (link.fetching.has(to) || link.fetching.has(user) || !state.contacts.get(to)) return undefined;
     if (asks && (link.keyless.has(to) || !link.refetchAtMs.has(to))) return undefined;
-    const admitted = await admit(state, draft, [to],
+    if (draft.aheadOf) dropNeedless(state, to);
+    const admitted = state.drafts.get(id) && await admit(state, draft, [to],
         async (view) => compareChains(view, await state.chain(user), await state.chain(to)));
     if (!admitted) return undefined;
     const readers = state.readers(to, user);

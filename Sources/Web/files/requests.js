@@ -1,5 +1,6 @@
 import { Refusal } from "../api/api.js";
 import { isSame } from "../encryption/bytes.js";
+import { entriesMax } from "../encryption/chain.js";
 import { blobSource, fileId, sealFile } from "../encryption/file.js";
 import { downloadFile } from "./download.js";
 import { deleteFile, uploadFile } from "./upload.js";
@@ -8,9 +9,6 @@ import { deleteFile, uploadFile } from "./upload.js";
 
 /** @typedef {import("../api/api.js").Api} Api */
 /** @typedef {import("../history/database.js").Database} Database */
-
-/** No chain is longer, so the answer has only the prekeys. */
-const entriesMax = 4096;
 
 /**
  * Loads a file. If it has expired, asks its author once, and throws `FILE_ASKED` while an answer can come.
@@ -56,6 +54,7 @@ export async function loadFile(api, database, file, share) {
  */
 async function mayAnswer(api, user, device) {
     try {
+        // No chain is longer, so the answer has only the prekeys.
         const { prekeys } = await api.get(`users/${encodeURIComponent(user)}/keys?from=${entriesMax}`);
         return prekeys.some((/** @type {{ device: string }} */ one) => one.device === device);
     } catch (error) {

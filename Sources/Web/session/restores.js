@@ -1,6 +1,6 @@
 import { tellBlocks } from "../device/blocks.js";
 import { copyLifetimeMs, droppedBeforeMs, formerMembers } from "../device/copies.js";
-import { write } from "../device/drafts.js";
+import { hasHadSeveralDevices, write } from "../device/drafts.js";
 import { endSessions } from "../device/own-keys.js";
 import { linkedAtMs } from "../device/repair.js";
 import { day, groupOf, isGroup, minute } from "../device/state.js";
@@ -199,11 +199,13 @@ function choose(state, past, sinceMs) {
         const isDelivered = tick !== ticks.sent && reached.has(to);
         if (storedAtMs < sinceMs - slackMs) continue;
         // A receipt speaks for only one device of its reader, and for none of the author or of a former member.
-        const hasUncounted = readers.some((user) => hasSeveralDevices(state, user));
-        if (isDelivered && !hasUncounted && formerMembers(state, copy).length === 0) continue;
+        const hasUncounted = readers.some((user) => hasHadSeveralDevices(state, user))
+            || formerMembers(state, copy).length > 0;
+        // A person may have a device that only fresh keys show, so `dropNeedless` decides there.
+        if (isDelivered && !hasUncounted && isGroup(to)) continue;
         const goes = isRepeatable(content, past.lifetimes.get(to));
         if (goes) copies.unshift({ ...copy, firstAtMs, isDelivered });
-        else if (isDelivered && past.isDoubted(storedAtMs) && content.type !== "lifetime") {
+        else if (isDelivered && hasUncounted && past.isDoubted(storedAtMs) && content.type !== "lifetime") {
             state.updates.push({ type: "notSentAgain", id: copy.id, chat: to });
         }
         hasLost ||= !isDelivered && past.isDoubted(storedAtMs) && (!goes || isLate(state, past, content));

@@ -302,6 +302,20 @@ scenario("two ticks: an erasure and a message without a copy cause a line if the
     same([stayedBack(alice), bob.got("erasure").length], [[bob.name, bob.name], 1]);
 }, { hasFaults: true });
 
+scenario("two ticks: a copy goes only if the reader's fresh keys show that there was a further device", async () => {
+    const [alice, bob, carol] = await signUp("alice", "bob", "carol");
+    for (const reader of [bob, carol]) await tell(alice, reader.name, "hello", reader);
+    await rest(alice);
+    const entries = alice.device.state.copies.all.map(({ id, to, message }) =>
+        ({ author: alice.name, tick: ticks.delivered, type: "text", id, chat: to, message }));
+    await link(bob);
+    same(alice.device.state.readers(bob.name).length, 1);
+    await restore(alice, entries);
+    for (const reader of [bob, carol]) await tell(alice, reader.name, "later", reader);
+    same([bob.texts, carol.texts], [["hello", "hello", "later"], ["hello", "later"]]);
+    same([carol.got("second turn"), stayedBack(alice)], [[], []]);
+});
+
 scenario("a message of an ended identity shows as a gap, and is reported to its account", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     await bob.close();

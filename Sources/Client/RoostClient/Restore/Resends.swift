@@ -57,8 +57,9 @@ package struct Resends {
             if status == .delivered || status == .read { reached.insert(message.to) }
             let isDelivered: Bool = status != .sent && reached.contains(message.to)
             let time: Int64 = Int64(remote: message.storedAt)
-            guard time >= doubted.lowerBound - Resends.slack, !isDelivered || message.hasUncountedReaders
-            else { continue }
+            // A person may have a device that only fresh keys show, so the machine decides there.
+            let mayBeLacked: Bool = !isDelivered || message.hasUncountedReaders || !message.to.isGroup
+            guard time >= doubted.lowerBound - Resends.slack, mayBeLacked else { continue }
             let isRepeatable: Bool = try isRepeatable(message)
             if isRepeatable {
                 let firstTime: Int64 = row?["time"] ?? time
@@ -69,7 +70,8 @@ package struct Resends {
                 }
                 choice.entries[message.to, default: []].append(
                     SecondTurn.Entry(id: message.id, sentAtMs: UInt64(clamping: firstTime), isDelivered: isDelivered))
-            } else if isDelivered, doubted.contains(time), message.content.body == .erased {
+            } else if isDelivered, message.hasUncountedReaders, doubted.contains(time), message.content.body == .erased
+            {
                 try warn(of: message.id, in: message.to.text)
             }
             if !isDelivered, doubted.contains(time), try !isRepeatable || isLate(message.content, doubted) {

@@ -18,9 +18,6 @@ struct ConnectionState: Equatable, Sendable {
     var fetching: Set<UserName> = []
     /// Of these, the ones to fetch again: the answer on its way may be too old.
     var fetchAgain: Set<UserName> = []
-    /// The accounts that were last asked for only because their keys were old. If that fails, messages go on.
-    var refreshing: Set<UserName> = []
-    var refreshedAt: [UserName: WallTime] = [:]
     /// The accounts whose last request was only for the chain.
     var withoutPrekeys: Set<UserName> = []
     var chains: ChainReader = ChainReader()
@@ -83,7 +80,8 @@ struct ConnectionState: Equatable, Sendable {
     /// Whether the last answer is too old to begin a session. A missing prekey is looked for once for each draft.
     func needsPrekey(of reader: Reader, for draft: Draft, now: WallTime) -> Bool {
         guard let fetched = fetched[reader.user] else { return true }
-        return fetched.prekeys[reader] == nil && fetched.nextID <= draft.id || isOutdated(reader.user, now: now)
+        return fetched.prekeys[reader] == nil && fetched.nextID <= draft.id
+            || now.since(fetched.at) >= EncryptedSession.prekeysFresh
     }
 
     /// Returns whether the prekey of a device that was just added is still to come.
@@ -97,18 +95,6 @@ struct ConnectionState: Equatable, Sendable {
             }
             return learnedAt[reader].map { now.since($0) < EncryptedSession.newDeviceTimeout } ?? false
         }
-    }
-
-    /// Whether to fetch keys that no message waits for. After a failure, a message a minute later tries again.
-    mutating func takeRefresh(of user: UserName, now: WallTime) -> Bool {
-        guard isOutdated(user, now: now), refetchAt[user] == nil, now.since(refreshedAt[user] ?? 0) >= .seconds(60)
-        else { return false }
-        refreshedAt[user] = now
-        return true
-    }
-
-    private func isOutdated(_ user: UserName, now: WallTime) -> Bool {
-        now.since(fetched[user]?.at ?? 0) >= EncryptedSession.prekeysFresh
     }
 }
 

@@ -54,7 +54,6 @@ extension EncryptedSession {
 
     mutating func fetchKeys(of user: UserName) {
         guard link.isOnline else { return }
-        link.refreshing.remove(user)
         guard link.fetching.insert(user).inserted else {
             link.fetchAgain.insert(user)
             return
@@ -80,7 +79,6 @@ extension EncryptedSession {
         link.refetchAt[user] = nil
         let unanswered = link.unanswered.removeValue(forKey: user) ?? 0
         let isCheck: Bool = link.checking.remove(user) != nil
-        let isRefresh: Bool = link.refreshing.remove(user) != nil
         switch answer {
         // The backlog may show that another device of this account has written to the former holder.
         case .keys(let shown) where shown.releasedAt > 0 && !link.hasDrained && people[user]?.holder.isGuessed == true:
@@ -114,7 +112,6 @@ extension EncryptedSession {
             // Each question for an unknown user counts against a limit.
             if !isCheck, code == "NO_KEYS" || !keys[user].chain.entries.isEmpty { backOff(user, now: now) }
             openWaiting(from: user, now: now)
-        case _ where isRefresh: break
         default:
             link.unanswered[user] = unanswered + 1
             // A group waits during the first four pauses.

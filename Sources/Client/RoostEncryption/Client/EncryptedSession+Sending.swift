@@ -132,7 +132,7 @@ extension EncryptedSession {
     /// Returns whether later messages to the same person may follow.
     private mutating func post(_ draft: Draft, to other: UserName, now: WallTime, random: inout some Randomness) -> Bool
     {
-        guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return true }
+        guard let index = indexIfNeeded(draft) else { return true }
         let readers = keys.readers(of: other, only: draft.only)
         func endHere() -> Bool {
             drop(index)
@@ -160,11 +160,6 @@ extension EncryptedSession {
                 id: draft.id, message: sealed.id, to: draft.to, body: body, isControl: draft.isControl,
                 lifetimeSeconds: draft.lifetimeSeconds, seenOwn: sealed.view.own, seenOther: sealed.view.other)
             output.transaction.append(.post(post))
-            // Only accepted contacts are told of a new device. After a restore, copies go only to known ones.
-            if draft.isComposed, link.takeRefresh(of: other, now: now) {
-                fetchKeys(of: other)
-                link.refreshing.insert(other)
-            }
             return true
         } catch {
             // Mostly nobody has a prekey yet.
@@ -186,8 +181,16 @@ extension EncryptedSession {
         drafts.remove(at: index)
     }
 
+    /// A list of copies comes before them, so its turn shows which of them nobody lacks.
+    private mutating func indexIfNeeded(_ draft: Draft) -> Int? {
+        let needless: Set<DraftID> = copies.needless(behind: draft, among: drafts, keys)
+        drafts.removeAll { needless.contains($0.id) }
+        for id in needless { changes.insert(.draft(id)) }
+        return drafts.firstIndex { $0.id == draft.id }
+    }
+
     mutating func refuse(_ draft: Draft) {
-        guard let index = drafts.firstIndex(where: { $0.id == draft.id }) else { return }
+        guard let index = indexIfNeeded(draft) else { return }
         drop(index)
         if let copy = copies.copy(for: draft) { return output.transaction.append(.notSentAgain(copy.message, copy.to)) }
         if draft.isComposed, !draft.isAhead { output.transaction.append(.undeliverable(draft.id, to: draft.to)) }

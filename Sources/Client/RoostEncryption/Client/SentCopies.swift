@@ -55,6 +55,11 @@ extension Content {
     }
 }
 
+extension DeviceChain {
+    /// Two ticks speak for one device, which may have been removed since.
+    fileprivate var hasHadSeveralReaders: Bool { (devices + removed).count { !$0.id.isRecoveryCode } > 1 }
+}
+
 /// A sent message that this device can send again under its id.
 public struct KeptMessage: Sendable {
     /// Its id.
@@ -218,7 +223,7 @@ struct SentCopies: Equatable, Sendable {
             copy.source.map { source in
                 KeptMessage(
                     id: copy.message, to: copy.to, content: Content(copy.content.bytes), storedAt: source.storedAt,
-                    hasUncountedReaders: copy.readers.contains { keys[$0.user].chain.readers.count > 1 }
+                    hasUncountedReaders: copy.readers.contains { keys[$0.user].chain.hasHadSeveralReaders }
                         || !copy.formerMembers(keys).isEmpty)
             }
         }
@@ -275,6 +280,24 @@ struct SentCopies: Equatable, Sendable {
                 return nil  // The copies arrive without it.
             }
         }
+    }
+
+    /// If the draft is a list, and its two people never had a second device: the copies to there that have two ticks,
+    /// and the lists that name no others.
+    func needless(behind list: Draft, among drafts: [Draft], _ keys: KeyStore) -> Set<EncryptedSession.DraftID> {
+        guard list.isAhead, let reader = list.to.user,
+            ![reader, keys.own.user].contains(where: { keys[$0].chain.hasHadSeveralReaders })
+        else { return [] }
+        var delivered: Set<MessageID> = []
+        var result: Set<EncryptedSession.DraftID> = []
+        let waiting: [Draft] = drafts.filter { $0.to == list.to && $0.turn == .again && $0.posted == nil }
+        for draft in waiting where draft.isAhead {
+            guard case .secondTurn(let turn) = Content(draft.content.bytes) else { continue }
+            delivered.formUnion(turn.messages.filter(\.isDelivered).map(\.id))
+            if turn.messages.allSatisfy(\.isDelivered) { result.insert(draft.id) }
+        }
+        result.formUnion(all.compactMap { delivered.contains($0.message) ? $0.source?.draft : nil })
+        return result.intersection(waiting.map(\.id))
     }
 
     /// The copy from which a draft comes.

@@ -16,25 +16,6 @@ import Testing
         try server.send(.text("hi"), from: mallory, to: Address(alice.user))
     }
 
-    @Test func `a sender whom nobody tells learns of a new device within ten minutes`() throws {
-        let tablet = try server.link(by: alice)
-        tablet.tamper = { _ in nil }
-        var counts: [Int] = []
-        for seconds in [0, 600] {
-            try server.wait(seconds: seconds)
-            try server.send(.text("still there?"), from: mallory, to: Address(alice.user))
-            counts.append(mallory.session.keys[alice.user].chain.readers.count)
-        }
-        #expect(counts == [1, 2])
-    }
-
-    @Test func `messages go on with old keys that cannot be fetched again`() throws {
-        mallory.lie = { if case .fetchKeys = $0 { .unavailable } else { nil } }
-        try server.wait(seconds: 600)
-        for text in ["one", "two"] { try server.send(.text(text), from: mallory, to: Address(alice.user)) }
-        #expect(alice.shown.suffix(2) == [.text("one"), .text("two")])
-    }
-
     @Test(arguments: ["bob", "mallory"])
     func `a repair cannot move an erasure to another conversation`(shownAs name: String) throws {
         let tablet = try server.link(by: alice)

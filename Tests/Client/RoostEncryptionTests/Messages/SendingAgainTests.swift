@@ -51,7 +51,7 @@ import Testing
     @Test(arguments: [false, true])
     func `the list of copies goes ahead of them, also after a restart`(isInGroup: Bool) throws {
         let lost = try lose(to: isInGroup ? server.address : Address(bob.user))
-        let turns = SecondTurn.parts(of: [SecondTurn.Entry(id: lost, sentAtMs: 1, isDelivered: true)], restoredAtMs: 2)
+        let turns = SecondTurn.parts(of: [SecondTurn.Entry(id: lost, sentAtMs: 1, isDelivered: false)], restoredAtMs: 2)
         try server.pass(to: alice) { session, _, _ in session.sendAgain([lost], behind: turns).actions }
         try server.restart(alice) {}
         try server.wait(seconds: 1)
@@ -74,6 +74,19 @@ import Testing
             return alice.session.keptMessages.filter { $0.content == .text("ok") }.map(\.id)
         }
         #expect(Set(ids[0]).count == 2 && Set(ids[0]) == Set(ids[1]))
+    }
+
+    @Test(arguments: [false, true])
+    func `one with two ticks goes only if the reader has had a further device`(hasFurther: Bool) throws {
+        let lost = try lose(to: Address(bob.user))
+        alice.session.disconnected()
+        if hasFurther { _ = try server.link(by: bob) }
+        let turns = SecondTurn.parts(of: [SecondTurn.Entry(id: lost, sentAtMs: 1, isDelivered: true)], restoredAtMs: 2)
+        try server.pass(to: alice) { session, _, _ in session.sendAgain([lost], behind: turns).actions }
+        try server.restart(alice) {}
+        try server.wait(seconds: 1)
+        #expect(bob.shown.contains(.text("lost")) == hasFurther && alice.session.draftCount == 0)
+        #expect(!alice.actions.contains(.notSentAgain(lost, Address(bob.user))))
     }
 
     @Test func `only the own account tells of blocks`() throws {

@@ -1,0 +1,55 @@
+"""Two ticks speak for one of Bob's devices."""
+
+from harness.operating import finish
+from released.samples.terminal import Terminal
+
+from .test_devices import meet, restore, save, write
+from .test_missed import sign_up
+from .test_other_devices import log_in
+
+
+def test_a_device_of_which_the_sender_never_heard_gets_the_message(service):
+    ada, bob = sign_up(service, "ada"), sign_up(service, "bob")
+    write(ada, "bob", "Hello", bob)
+    laptop, code = log_in(service, "bob-laptop")
+    bob.enter(f"/add-device {code}")
+    laptop.see("this device is linked")
+    laptop.leave()
+    save(service)
+    ada.write("bob", "Lost")
+    ada.has("bob", "Lost", "✓✓")
+    restore(service)
+    write(ada, "bob", "Afterwards", bob)
+    laptop = Terminal(service, "bob-laptop")
+    laptop.see("Afterwards")
+    assert "Lost" in str(laptop.history("ada"))
+
+
+def test_a_message_that_need_not_go_again_still_becomes_read(service):
+    ada, bob = sign_up(service, "ada"), sign_up(service, "bob")
+    write(bob, "ada", "Hello", ada)
+    bob.to("bob")
+    ada.write("bob", "Unread")
+    ada.has("bob", "Unread", "✓✓")
+    save(service)
+    restore(service)
+    for terminal in ada, bob:
+        terminal.see("(?s)connected to.*connected to")
+    bob.to("ada")
+    ada.has("bob", "Unread", "read")
+
+
+def test_the_other_device_gets_it_if_that_one_is_removed(service):
+    ada, bob, laptop = meet(service)
+    laptop.leave()
+    save(service)
+    ada.write("bob", "Lost")
+    ada.has("bob", "Lost", "✓✓")
+    for terminal in ada, bob:
+        terminal.leave()
+    restore(service)
+    finish(*service.command("logout", "bob", device="bob"))
+    write(Terminal(service, "ada"), "bob", "Afterwards")
+    laptop = Terminal(service, "bob-laptop")
+    laptop.see("Afterwards")
+    assert "Lost" in str(laptop.history("ada"))
