@@ -129,7 +129,8 @@ async function sealForPerson(state, draft) {
     const asks = link.keyless.has(to) || !isFresh(state, to);
     if (asks) needKeys(state, to);
     if (link.fetching.has(to) || link.fetching.has(user) || !state.contacts.get(to)) return undefined;
-    if (asks && (link.keyless.has(to) || !link.refetchAtMs.has(to))) return undefined;
+    // Other messages go on with old keys that cannot be fetched again.
+    if (asks && (draft.aheadOf || link.keyless.has(to) || !link.refetchAtMs.has(to))) return undefined;
     if (draft.aheadOf) dropNeedless(state, to);
     const admitted = state.drafts.get(id) && await admit(state, draft, [to],
         async (view) => compareChains(view, await state.chain(user), await state.chain(to)));

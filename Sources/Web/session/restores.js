@@ -146,8 +146,8 @@ const hasSeveralDevices = (state, user) => state.readers(user).length > (user ==
  * @param {State} state
  * @param {string} chat
  */
-const hasFurtherDevices = (state, chat) =>
-    isGroup(chat) || [chat, state.user].some((user) => hasSeveralDevices(state, user));
+const hasFurtherDevices = (state, chat, hasSeveral = hasSeveralDevices) =>
+    isGroup(chat) || [chat, state.user].some((user) => hasSeveral(state, user));
 
 /** @param {Mark & { mayMark: boolean }} message */
 const hasOneTick = ({ mayMark, tick, loss }) => mayMark && tick === ticks.sent && !loss;
@@ -205,7 +205,7 @@ function choose(state, past, sinceMs) {
         if (isDelivered && !hasUncounted && isGroup(to)) continue;
         const goes = isRepeatable(content, past.lifetimes.get(to));
         if (goes) copies.unshift({ ...copy, firstAtMs, isDelivered });
-        else if (isDelivered && hasUncounted && past.isDoubted(storedAtMs) && content.type !== "lifetime") {
+        else if (isDelivered && past.isDoubted(storedAtMs) && content.type !== "lifetime") {
             state.updates.push({ type: "notSentAgain", id: copy.id, chat: to });
         }
         hasLost ||= !isDelivered && past.isDoubted(storedAtMs) && (!goes || isLate(state, past, content));
@@ -213,7 +213,7 @@ function choose(state, past, sinceMs) {
     for (const message of past.own.values()) {
         const { id, chat, atMs, hasContent } = message;
         if (id === undefined || !hasContent || !hasTwoTicks(message) || !past.isDoubted(atMs)) continue;
-        if (!state.copies.get(id)?.seed && hasFurtherDevices(state, chat)) {
+        if (!state.copies.get(id)?.seed && hasFurtherDevices(state, chat, hasHadSeveralDevices)) {
             state.updates.push({ type: "notSentAgain", id, chat });
         }
     }

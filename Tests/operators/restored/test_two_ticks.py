@@ -1,6 +1,5 @@
 """Two ticks speak for one of Bob's devices."""
 
-from harness.operating import finish
 from released.samples.terminal import Terminal
 
 from .test_devices import meet, restore, save, write
@@ -45,10 +44,11 @@ def test_the_other_device_gets_it_if_that_one_is_removed(service):
     save(service)
     ada.write("bob", "Lost")
     ada.has("bob", "Lost", "✓✓")
-    for terminal in ada, bob:
-        terminal.leave()
+    ada.leave()
     restore(service)
-    finish(*service.command("logout", "bob", device="bob"))
+    write(bob, "bob", "Back")
+    bob.process.stdin.write(b"/logout\n")
+    assert bob.process.wait(timeout=bob.patience) == 0
     write(Terminal(service, "ada"), "bob", "Afterwards")
     laptop = Terminal(service, "bob-laptop")
     laptop.see("Afterwards")

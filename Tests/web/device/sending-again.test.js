@@ -285,7 +285,7 @@ scenario("sending again: a device leaves a node that never welcomes it", async (
     same(device.state.actions.at(-1)?.type, "abort");
 });
 
-scenario("two ticks: an erasure and a message without a copy cause a line if there is a further device", async () => {
+scenario("two ticks: an erasure causes a line, and so does a message without a copy for a further device", async () => {
     const [alice, bob, carol] = await signUp("alice", "bob", "carol");
     await link(bob);
     for (const reader of [bob, carol]) await tell(alice, reader.name, "hello", reader);
@@ -308,8 +308,13 @@ scenario("two ticks: a copy goes only if the reader's fresh keys show that there
     await rest(alice);
     const entries = alice.device.state.copies.all.map(({ id, to, message }) =>
         ({ author: alice.name, tick: ticks.delivered, type: "text", id, chat: to, message }));
+    const known = await alice.device.state.contact(bob.name);
     await link(bob);
-    same(alice.device.state.readers(bob.name).length, 1);
+    await until("alice has heard of it", () => alice.device.state.readers(bob.name).length === 2);
+    await rest(alice);
+    await alice.connection.ask(({ state }) => state.contacts.set(bob.name, known));
+    let failures = 2;
+    alice.forgeAnswer = (path, answer) => path.includes(bob.name) && failures-- > 0 && delete answer.identity;
     await restore(alice, entries);
     for (const reader of [bob, carol]) await tell(alice, reader.name, "later", reader);
     same([bob.texts, carol.texts], [["hello", "hello", "later"], ["hello", "later"]]);

@@ -70,8 +70,7 @@ package struct Resends {
                 }
                 choice.entries[message.to, default: []].append(
                     SecondTurn.Entry(id: message.id, sentAtMs: UInt64(clamping: firstTime), isDelivered: isDelivered))
-            } else if isDelivered, message.hasUncountedReaders, doubted.contains(time), message.content.body == .erased
-            {
+            } else if isDelivered, doubted.contains(time), message.content.body == .erased {
                 try warn(of: message.id, in: message.to.text)
             }
             if !isDelivered, doubted.contains(time), try !isRepeatable || isLate(message.content, doubted) {

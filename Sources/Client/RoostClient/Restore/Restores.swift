@@ -108,12 +108,11 @@ package struct Restores {
         for time in times { try Resends(history).markOrphans(within: time, listed: listed) }
         // This device may never have fetched the reader's chain.
         try Resends(history).warnOfOrphans(
-            within: times, listed: listed, hasSeveralDevices: { Restores.deviceCount(of: $0, session) != 1 })
+            within: times, listed: listed, hasSeveralDevices: { Restores.chain(of: $0, session)?.readers.count != 1 })
     }
 
-    private static func deviceCount(of name: String, _ session: EncryptedSession?) -> Int {
-        guard let user = UserName(name), let session else { return 0 }
-        return session.keys[user].chain.readers.count
+    private static func chain(of name: String, _ session: EncryptedSession?) -> DeviceChain? {
+        UserName(name).flatMap { session?.keys[$0].chain }
     }
 
     /// Call it for a message of another own device. One that has waited missed the questions after a lost time.
@@ -145,7 +144,7 @@ package struct Restores {
             guard let doubted = time.doubted else { continue }
             let choice: Resends.Choice = try Resends(history).choose(
                 from: machine?.encryption.keptMessages ?? [], doubted: doubted,
-                hasSeveralDevices: { Restores.deviceCount(of: $0, machine?.encryption) > 1 })
+                hasSeveralDevices: { Restores.chain(of: $0, machine?.encryption)?.hasHadSeveralReaders == true })
             let missing: MissingCopies = machine?.encryption.missingCopies ?? MissingCopies()
             if try Resends(history).follow(missing, doubted: doubted) { hasLost = true }
             machine?.sendAgain(choice.messages, behind: choice.turns(restoredAt: doubted.upperBound))

@@ -32,8 +32,10 @@ struct NameHolder: Equatable, Sendable {
     /// Whether a draft to this name waits for the user. A copy does not: it has lost its reader, and is refused.
     func holds(_ draft: Draft) -> Bool { isNew && draft.isComposed && draft.turn != .again }
 
-    /// Whether a draft may continue a message of the former holder's conversation.
-    func bars(_ draft: Draft) -> Bool { isNew && draft.posted == nil && Content(draft.content.bytes).continuesMessage }
+    /// Whether a draft may continue a message of the former holder's conversation, or lists such messages.
+    func bars(_ draft: Draft) -> Bool {
+        isNew && draft.posted == nil && (draft.isAhead || Content(draft.content.bytes).continuesMessage)
+    }
 
     mutating func agree() { if isNew { (metAt, isAssumed) = (releasedAt, false) } }
 }

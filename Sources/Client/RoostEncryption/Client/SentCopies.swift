@@ -55,11 +55,6 @@ extension Content {
     }
 }
 
-extension DeviceChain {
-    /// Two ticks speak for one device, which may have been removed since.
-    fileprivate var hasHadSeveralReaders: Bool { (devices + removed).count { !$0.id.isRecoveryCode } > 1 }
-}
-
 /// A sent message that this device can send again under its id.
 public struct KeptMessage: Sendable {
     /// Its id.

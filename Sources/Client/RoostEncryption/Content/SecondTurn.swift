@@ -2,7 +2,7 @@ import RoostCore
 
 /// Goes ahead of messages that are sent again, so that a newer device can tell which were before its time.
 public struct SecondTurn: Equatable, Sendable {
-    /// A message that follows.
+    /// A message that follows, unless it has two ticks and nobody can lack it.
     public struct Entry: Equatable, Sendable {
         /// Its id.
         public let id: MessageID

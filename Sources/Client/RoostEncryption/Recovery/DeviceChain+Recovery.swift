@@ -4,6 +4,9 @@ extension DeviceChain {
     /// The devices that get messages: all but the recovery code.
     public var readers: [Listed] { devices.filter { !$0.id.isRecoveryCode } }
 
+    /// Whether two ticks may leave a device out. The one that gave them may have been removed since.
+    public var hasHadSeveralReaders: Bool { (devices + removed).count { !$0.id.isRecoveryCode } > 1 }
+
     /// The account's recovery code.
     public var recoveryCode: DeviceParty? {
         guard let code = devices.first(where: { $0.id.isRecoveryCode }), let keys = code.keys else { return nil }
