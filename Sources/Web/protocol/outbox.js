@@ -311,6 +311,8 @@ export class Outbox {
             return unsent;
         });
         if (gone.length === 0) return [];
+        // An owner of the group may keep a refused message under its number.
+        if (code === "NOT_A_MEMBER") this.drop(to);
         const refused = gone.map(({ id }) => /** @type {Action} */ ({ type: "refused", id, code, text }));
         return [this.#changes.save(), ...refused];
     }

@@ -176,6 +176,17 @@ test("messages to nobody are refused, and their numbers are free", () => {
     same(sends(post(session, "nobody", body("2"), 0).actions), ["1"]);
 });
 
+test("after a removal from a group the next message begins a new stream", () => {
+    const session = online();
+    const to = "~0000000000000007";
+    const { stream } = written(post(session, to, body("1"), 0).actions)[0].send;
+    post(session, to, body("2"), 0);
+    session.received({ sent: { to, stream, upTo: 1 } }, 0);
+    same(kinds(session.received({ error: { code: "NOT_A_MEMBER", to, stream, n: 2 } }, 0)), ["save", "refused"]);
+    const { send } = written(post(session, to, body("3"), 0).actions)[0];
+    same([send.stream === stream, send.n], [false, "1"]);
+});
+
 test("a message that is refused alone leaves its number to the next one", () => {
     const session = online();
     const { stream } = written(post(session, "bob", body("1"), 0).actions)[0].send;

@@ -38,21 +38,31 @@ extension PeerMessageCodec {
             })
     }
 
-    static func write(_ reported: [GatewayReply.Waiting], to writer: inout ByteWriter) {
+    static func write(_ reported: [GatewayReply.Waiting], withHashes: Bool, to writer: inout ByteWriter) {
         writer.writeCount(reported.count)
         for stream in reported {
             writer.write(stream.key)
             writer.write(stream.author)
             writer.writeNumber(stream.watermark)
             write(stream.numbers, to: &writer)
+            if withHashes { writer.writeList(stream.hashes) { $0.writeFixed($1) } }
         }
     }
 
-    static func readWaiting(from reader: inout ByteReader) throws(ByteReaderError) -> GatewayReply.Waiting {
-        let key = try reader.readStreamKey()
-        let author = try reader.readAddress()
-        let watermark = try reader.readStreamNumber()
-        return .init(key: key, author: author, watermark: watermark, numbers: try readNumbers(from: &reader))
+    static func readWaiting(withHashes: Bool, from reader: inout ByteReader) throws(ByteReaderError)
+        -> [GatewayReply.Waiting]
+    {
+        try reader.readList { reader throws(ByteReaderError) in
+            var stream: GatewayReply.Waiting = GatewayReply.Waiting(
+                key: try reader.readStreamKey(), author: try reader.readAddress(),
+                watermark: try reader.readStreamNumber(), numbers: try readNumbers(from: &reader))
+            guard withHashes else { return stream }
+            stream.hashes = try reader.readList { reader throws(ByteReaderError) in try reader.readUInt64() }
+            guard stream.hashes.isEmpty || stream.hashes.count == stream.numbers.count else {
+                throw .invalidValue(field: "hashes of waiting messages")
+            }
+            return stream
+        }
     }
 
     /// Writes ascending numbers, each as the difference from the previous one: nearly always 1, so one byte.

@@ -140,8 +140,9 @@ extension PeerMessageCodec {
         case .confirmed:
             begin(.confirmed, &writer)
         case .collected(let reported):
-            begin(.collected, &writer)
-            write(reported, to: &writer)
+            let hasHashes: Bool = reported.contains { !$0.hashes.isEmpty }
+            begin(hasHashes ? .collectedWithHashes : .collected, &writer)
+            write(reported, withHashes: hasHashes, to: &writer)
         case .behind:
             begin(.behind, &writer)
         case .finished:
@@ -262,8 +263,8 @@ extension PeerMessageCodec {
             return .compared(try reader.readSlot(), isEqual: try reader.readBool())
         case .confirmed:
             return .confirmed
-        case .collected:
-            return .collected(try reader.readList(readWaiting))
+        case .collected, .collectedWithHashes:
+            return .collected(try readWaiting(withHashes: kind == .collectedWithHashes, from: &reader))
         case .behind:
             return .behind
         case .finished:

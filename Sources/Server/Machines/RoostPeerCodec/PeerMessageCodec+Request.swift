@@ -289,7 +289,7 @@ extension PeerMessageCodec {
             .announce, .receiptFor, .fetched, .registerRead, .registerPromised, .registerAccepted, .registerConflict,
             .page, .pageWithBundles, .compared, .confirmed, .collected, .behind, .finished, .fanOutStored, .fanOut,
             .accountDisabled, .tokenChanged, .settingsChanged, .unread, .seen, .requests, .requested, .readers,
-            .accountsChecked, .accounts, .elsewhere, .pinned, .list,
+            .accountsChecked, .accounts, .elsewhere, .pinned, .list, .collectedWithHashes,
             .erased, .replicatedNewStream, .identityBegun, .identityHeard:
             throw .invalidValue(field: "request kind")
         }

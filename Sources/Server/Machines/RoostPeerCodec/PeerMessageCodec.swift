@@ -83,6 +83,7 @@ public enum PeerMessageCodec {
         case behind = 95
         case finished = 96
         case fanOutStored = 97
+        case collectedWithHashes = 98
     }
 
     /// The longest value of a register: an account with its devices.

@@ -35,13 +35,15 @@ import Testing
         let waiting = GatewayReply.Waiting(
             key: StreamKey(device: 5, stream: 1), author: name("alice"), watermark: 2,
             numbers: [3, 4, 9, .highest])
+        var hashed = waiting
+        hashed.hashes = [1, 0, 7, .max]
         let reader = GroupReader(
             user: name("alice"), since: 300,
             progress: ReceiptProgress(
                 deliveredUpTo: 400, readUpTo: 3, deliveredAt: 1_700_000_000_000, readAt: 1))
         let kinds: [GatewayReply.Kind] = [
             .collected([waiting]), .collected([]), .behind, .finished, .fanOutStored([Slot(1), Slot(1023)]),
-            .refused(.notAMember, at: 3), .readers([]), .readers([reader]),
+            .refused(.notAMember, at: 3), .readers([]), .readers([reader]), .collected([waiting, hashed]),
         ]
         for kind in kinds { try check(.reply(GatewayReply(token: 6, kind: kind))) }
     }

@@ -68,13 +68,18 @@ extension GatewayReply {
         public var watermark: StreamNumber
         /// The numbers of the messages held above that, ascending.
         public var numbers: [StreamNumber]
+        /// The hashes of their bodies, or none.
+        public var hashes: [UInt64]
 
         /// Makes an entry.
-        public init(key: StreamKey, author: Address, watermark: StreamNumber, numbers: [StreamNumber]) {
+        public init(
+            key: StreamKey, author: Address, watermark: StreamNumber, numbers: [StreamNumber], hashes: [UInt64] = []
+        ) {
             self.key = key
             self.author = author
             self.watermark = watermark
             self.numbers = numbers
+            self.hashes = hashes
         }
     }
 }

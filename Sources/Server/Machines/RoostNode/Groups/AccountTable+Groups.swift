@@ -82,7 +82,10 @@ extension AccountTable {
     /// that a message is finished, the answer of one owner is enough, and a majority contains an owner that knows.
     /// Lost numbers count as finished. Of the backlog, only the first number is reported. The streams of a device
     /// are in the order of sending.
-    func waiting(for collect: ReplicaRequest.Collect, withUnlogged: Bool = false) -> [GatewayReply.Waiting] {
+    func waiting(for collect: ReplicaRequest.Collect, in ring: RingTable?, withUnlogged: Bool = false) -> [GatewayReply
+        .Waiting]
+    {
+        let withHashes: Bool = ring?.clusterVersion ?? 0 >= EpochRecord.waitingHashesVersion
         var reported: [GatewayReply.Waiting] = []
         if let mailbox = self[collect.group]?.mailbox, let id = collect.group.group?.asDevice {
             let asked = Set(collect.keys)
@@ -94,10 +97,11 @@ extension AccountTable {
                     continue
                 }
                 guard !stream.pending.isEmpty || asked.contains(key) else { continue }
+                let held: [PendingMessage] = stream.pending.filter { withUnlogged || $0.location != nil }
                 reported.append(
                     .init(
                         key: key, author: stream.sender, watermark: stream.lastLost(after: stream.watermark(of: id)),
-                        numbers: stream.pending.filter { withUnlogged || $0.location != nil }.map(\.number)))
+                        numbers: held.map(\.number), hashes: withHashes ? held.map(\.bodyHash) : []))
             }
         }
         func time(_ key: StreamKey) -> WallTime {

@@ -69,7 +69,7 @@ extension ReplicaMachine {
         // A sole owner logs the numbers behind their messages, so one sync does for both.
         let isSole: Bool = ring?.owners(of: request.slot).count == 1
         guard !isSole, accounts.hasUnlogged(collect.group) else {
-            let waiting: [GatewayReply.Waiting] = accounts.waiting(for: collect, withUnlogged: isSole)
+            let waiting: [GatewayReply.Waiting] = accounts.waiting(for: collect, in: ring, withUnlogged: isSole)
             return actions.reply(.collected(waiting), token: collect.token, to: gateway)
         }
         let purpose = AppendPurpose.collect(collect, slot: request.slot, version: request.version, gateway: gateway)

@@ -53,7 +53,7 @@ extension ReplicaMachine {
             relocationDurable(relocation, locations: locations, into: &actions)
         case .collect(let collect, let slot, let version, let gateway):
             guard isCurrent(version, of: slot) else { break }
-            actions.reply(.collected(accounts.waiting(for: collect)), token: collect.token, to: gateway)
+            actions.reply(.collected(accounts.waiting(for: collect, in: ring)), token: collect.token, to: gateway)
         case .expired(let records, _):
             for (record, location) in zip(records, locations) {
                 setLocation(record, bodyBytes: MessageContent.expired.bytes.count, at: location)

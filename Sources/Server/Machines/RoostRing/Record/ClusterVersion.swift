@@ -26,4 +26,7 @@ extension EpochRecord {
 
     /// From this version on, the members can form ``Islands``.
     public static let islandsVersion: ClusterVersion = 10
+
+    /// From this version on, a group's owners tell its sequencer the hashes of the waiting messages.
+    public static let waitingHashesVersion: ClusterVersion = 10
 }

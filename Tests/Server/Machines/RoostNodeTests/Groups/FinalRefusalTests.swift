@@ -58,6 +58,34 @@ import Testing
         #expect(cluster.outcomes(sender) == (delivered() == [1, 2] ? ["sent 2"] : ["notAMember 2"]))
     }
 
+    /// Only `node` takes bob's second message, which is refused. It does not hear that he is added again.
+    private mutating func addAgain(afterStrayAt node: Int) -> ShardCluster.Client {
+        let sender = cluster.connect(bob, 2, at: node)
+        cluster.say(send(1), sender)
+        cluster.wait(milliseconds: 3000)
+        cluster.setSlow(node, true)
+        leave(at: (node + 1) % 3)
+        cluster.wait(milliseconds: 4000)
+        cluster.say(send(2), sender)
+        cluster.setSlow(node, false)
+        cluster.wait(milliseconds: 2000)
+        #expect(cluster.outcomes(sender) == ["sent 1", "notAMember 2"])
+        cluster.setSlow(node, true)
+        let add = Group.Edit.add([Address(bob)])
+        _ = cluster.ask(.change(group, .group(.edit(add, by: Address(alice), id: 3, at: 3))), at: (node + 1) % 3)
+        cluster.setSlow(node, false)
+        return sender
+    }
+
+    @Test(arguments: 0..<3) mutating func `a refused message does not replace the next one of its number`(node: Int) {
+        let sender = addAgain(afterStrayAt: node)
+        cluster.say(.send(.init(to: group.text, stream: 1, number: 2, body: [99])), sender)
+        cluster.wait(milliseconds: 6000)
+        #expect(cluster.outcomes(sender) == ["sent 2"])
+        let contents = cluster.deliveries(cluster.connect(alice, 1)).map(\.content.parts)
+        #expect(contents.filter { $0.0.kind == .plain }.map { Array($0.1) } == [[1], [99]])
+    }
+
     @Test mutating func `a new message after the removal is refused`() {
         let sender = cluster.connect(bob, 2)
         cluster.say(send(1), sender)

@@ -18,6 +18,8 @@ struct GroupPlan: Equatable, Sendable {
         struct Held: Equatable, Sendable {
             var number: StreamNumber
             var holders: UInt8
+            /// The hash of the first body that was reported with one.
+            var hash: UInt64?
         }
 
         /// The author of the stream.
@@ -28,6 +30,8 @@ struct GroupPlan: Equatable, Sendable {
         var held: [Held] = []
         /// How many streams of its device wait before it, at the owner that has the most.
         var turn: Int = 0
+        /// The numbers under which owners hold different bodies.
+        var rivals: [StreamNumber: RivalBodies] = [:]
 
         /// Merges the answer of the owner at this index.
         mutating func merge(_ reported: GatewayReply.Waiting, place: Int, turn: Int) {
@@ -36,11 +40,17 @@ struct GroupPlan: Equatable, Sendable {
             var merged: [Held] = []
             merged.reserveCapacity(max(held.count, reported.numbers.count))
             var known = held[...]
-            for number in reported.numbers {
+            for (index, number) in reported.numbers.enumerated() {
                 while let first = known.first, first.number < number { merged.append(known.removeFirst()) }
-                var holders: UInt8 = 1 << UInt8(place)
-                if let first = known.first, first.number == number { holders |= known.removeFirst().holders }
-                merged.append(Held(number: number, holders: holders))
+                var message: Held =
+                    known.first?.number == number ? known.removeFirst() : Held(number: number, holders: 0)
+                let hash: UInt64? = reported.hashes.isEmpty ? nil : reported.hashes[index]
+                if let hash, let first = message.hash, hash != first || rivals[number] != nil {
+                    rivals[number, default: RivalBodies(first, heldBy: message.holders)].add(hash, at: place)
+                }
+                message.holders |= 1 << UInt8(place)
+                message.hash = message.hash ?? hash
+                merged.append(message)
             }
             held = merged + known
         }
@@ -111,7 +121,7 @@ struct GroupPlan: Equatable, Sendable {
                 stream.blocksChanges = !isAsked
                 break
             }
-            guard owners.isQuorum(held.holders) else {
+            guard waiting.rivals[held.number]?.isDecided(by: owners) ?? owners.isQuorum(held.holders) else {
                 stream.blocksChanges = true
                 break
             }

@@ -129,7 +129,9 @@ extension GroupRound {
         var isNews = false
         for message in answer.messages where answer.sender != nil {
             let item = GroupOrder.Item.message(answer.key, message.number)
-            guard delivery.chunk.contains(where: { $0.item == item }) else { continue }
+            guard delivery.chunk.contains(where: { $0.item == item }),
+                waiting[answer.key]?.rivals[message.number]?.isWon(by: peer, of: ring.owners(of: slot)) != false
+            else { continue }
             if delivery.bodies.updateValue(message, forKey: item) == nil { isNews = true }
         }
         if let author = answer.sender { delivery.authors[answer.key] = author }

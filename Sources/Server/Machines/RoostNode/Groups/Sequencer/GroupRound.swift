@@ -334,7 +334,8 @@ struct GroupRound: Sendable {
         isStuck = plan.blocking.contains(where: progress.incomplete.contains)
         // A message that has only just arrived at one owner does not hold up the others.
         let canGoOn = !isBlocked || !isStuck && !plan.items.isEmpty && order.version == snapshot.list.version
-        guard canGoOn || isLast || answered.nonzeroBitCount == owners.count else { return }
+        let isDisputed: Bool = waiting.values.contains { $0.rivals.values.contains { !$0.isDecided(by: owners) } }
+        guard canGoOn && !isDisputed || isLast || answered.nonzeroBitCount == owners.count else { return }
         progress.incomplete = Set(plan.blocking + plan.gapped).sorted()
         // Tell owners again that missed a finished position.
         delivery.lagging = waiting.filter(\.value.isLagging).sorted { $0.key < $1.key }.map { key, stream in
