@@ -224,6 +224,10 @@ export async function apply(state, { place, device, kind, to }, content, message
             ?.filter((one) => one.device !== `${device}` || one.untilMs > place.atMs);
         state.changeSelf({ awaitedDevices });
     }
+    if (content.type === "received" && isOwn && (state.self.lostMs?.[1] ?? -1) >= linkedAtMs(state)) {
+        const named = [...state.self.receivedElsewhere ?? [], ...content.ids.map(toBase64)];
+        state.changeSelf({ receivedElsewhere: named.slice(-200) });
+    }
     if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);
     const repaired = content.type === "resent" && (isOwn || writer.user !== state.user)
         && takeResent(state, writer.user, content);

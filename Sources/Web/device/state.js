@@ -135,6 +135,7 @@ export const inParts = (items, size) =>
  * @property {number} [lostSinceMs] The start of that loss.
  * @property {number[][]} [doubtedMs] The times that restores may have lost.
  * @property {{ device: string, sinceMs: number, untilMs: number }[]} [awaitedDevices] Silent since this lost time.
+ * @property {string[]} [receivedElsewhere] Messages that its other devices got in a lost time.
  * @property {boolean} [owesReturn] Its other devices await it after a restore.
  * @property {string} [orphansMarkedFor]
  * @property {string[]} [judgedOrphans] Each lost time, removed device and chat whose two ticks cause no further line.

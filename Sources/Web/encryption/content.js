@@ -142,6 +142,7 @@ const types = {
     "second turn": { restoredAtMs: long, messages: list({ id, sentAtMs: long, "delivered?": boolean }, 200) },
     blocks: { blocks: list({ user: name, startMs: long, "endMs?": long }, 200) },
     resend: { ids: values(id, 200) },
+    received: { ids: values(id, 200) },
     resent: { id, "to?": name, "content?": bytesUpTo(65_536), "gone?": boolean },
 };
 
@@ -149,7 +150,7 @@ const types = {
 const controls = [
     "latest request", "latest answer",
     "answer", "group keys", "file request", "file answer", "verified", "history", "lifetimes", "resend", "resent",
-    "call", "lost identities", "second turn", "blocks",
+    "call", "lost identities", "second turn", "blocks", "received",
 ];
 
 /** @param {string} type */

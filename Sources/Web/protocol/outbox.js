@@ -180,7 +180,7 @@ export class Outbox {
         }
         // The message gets the same error.
         if (asked) asked.doubt = null;
-        if (final.includes(code)) return this.#refuseAll(error);
+        if (final.includes(code)) return n && !found ? [] : this.#refuseAll(error);
         if (!found) return passing.includes(code) ? [] : [tell({ error })];
         // The error may be about a message that has moved already.
         if (code.startsWith("SEQ_") && found.messages.length === 0) return [];

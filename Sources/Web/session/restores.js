@@ -7,6 +7,7 @@ import { day, groupOf, isGroup, minute } from "../device/state.js";
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { isControl, mayChange, readContent } from "../encryption/content.js";
 import { hasTwoTicks, ticks } from "../history/ticks.js";
+import { compareReceived, tellReceived } from "./received-elsewhere.js";
 
 // Sends again what a restore or a rewind may have lost, and marks the rest. A page loads this when it hears of one.
 
@@ -47,6 +48,7 @@ const noId = 0;
 export async function followRestore(device, database, { backupAtMs = 0, restoredAtMs, generation = 1 }, isOwn) {
     const { state, state: { self: { restores = [], changedAtMs = Infinity } } } = device;
     const { own, lifetimes, awaited, latestMs } = await readHistory(database, state.user);
+    if (isOwn) await tellReceived(state, database, backupAtMs, restoredAtMs);
     const notedAtMs = Math.ceil(state.nowMs + state.self.clockMs);
     state.changeSelf({ restores: [...restores, { restoredAtMs, generation, notedAtMs }].slice(-knownMax) });
     // An account or a group that the nodes have lost sends no receipt.
@@ -90,7 +92,7 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
  * cause a line: once for each time, device and conversation.
  *
  * @param {State} state
- * @param {Parameters<typeof followRestore>[1]} database
+ * @param {Parameters<typeof followRestore>[1] & Parameters<typeof compareReceived>[1]} database
  * @param {{ device: string }[]} logins From an answer on this connection. A device without one is gone too.
  */
 export async function markOrphans(state, database, logins) {
@@ -100,6 +102,7 @@ export async function markOrphans(state, database, logins) {
     // It reads the whole history.
     const orphansMarkedFor = `${times.at(-1)} ${listed}`;
     if (!state.isListed || state.link.drainedAtMs === undefined) return;
+    await compareReceived(state, database);
     if (orphansMarkedFor === state.self.orphansMarkedFor) return;
     giveUpAwaited(state, listed);
     /** @type {Map<string, string>} */
@@ -137,8 +140,9 @@ function giveUpAwaited(state, listed) {
     state.changeSelf({ isRestoreNew: true, lostSinceMs: gone.sinceMs, awaitedDevices: left });
 }
 
-/** @param {State} state @param {string} user */
-const hasSeveralDevices = (state, user) => state.readers(user).length > (user === state.user ? 0 : 1);
+/** @param {State} state @param {string} user The own chain has had the removed author. */
+const hasSeveralDevices = (state, user) =>
+    (user === state.user ? state.readers(user).length > 0 : hasHadSeveralDevices(state, user));
 
 /**
  * Whether two ticks may leave a device out. Only the copy knew who was in a group.

@@ -122,6 +122,15 @@ import Testing
         #expect(isDue == isLost && hasLine == isLost)
     }
 
+    @Test func `a message that only another own device has got causes the notice once`() throws {
+        let test: TestHistory = try TestHistory()
+        let path: URL = URL(filePath: #filePath).appending(path: "../../../released/records/received-elsewhere")
+        let sample: [Data] = try JSONDecoder().decode([Data].self, from: Data(contentsOf: path.standardized))
+        try test.run { try $0.setValue(sample, named: "receivedElsewhere") }
+        for _ in 0..<2 { try test.run { try ReceivedElsewhere($0).compare() } }
+        #expect(test.events.count == 1)
+    }
+
     @Test func `the first format of awaited devices is read`() throws {
         struct Entry: Codable {
             let device: String

@@ -1,5 +1,8 @@
 """Two ticks speak for one of Bob's devices."""
 
+import pytest
+
+from released.samples.browser import Browser
 from released.samples.terminal import Terminal
 
 from .test_devices import meet, restore, save, write
@@ -53,3 +56,29 @@ def test_the_other_device_gets_it_if_that_one_is_removed(service):
     laptop = Terminal(service, "bob-laptop")
     laptop.see("Afterwards")
     assert "Lost" in str(laptop.history("ada"))
+
+
+@pytest.mark.needs("chromium")
+@pytest.mark.parametrize("away", ["terminal", "page"])
+def test_a_device_is_told_of_a_message_that_only_the_other_one_has(service, away):
+    ada, page = sign_up(service, "ada"), Browser(service, "mira")
+    page.open()
+    page.sign_up()
+    phone, code = log_in(service, "mira-phone")
+    page.add_device(code)
+    phone.see("this device is linked")
+    ada.write("mira", "Hello")
+    for device in page, phone:
+        device.has("ada", "Hello")
+    absent, present = (phone, page) if away == "terminal" else (page, phone)
+    absent.leave()
+    save(service)
+    ada.write("mira", "Lost")
+    present.has("ada", "Lost")
+    ada.leave()
+    restore(service)
+    if away == "terminal":
+        Terminal(service, "mira-phone").see("may be missing")
+    else:
+        page.open()
+        page.see("body", "may be missing")

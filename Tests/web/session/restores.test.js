@@ -87,6 +87,19 @@ test("restores: the notice appears when a device is gone that has not connected 
     same([state.self.isRestoreNew, state.self.lostSinceMs, state.self.awaitedDevices], [true, 1000, []]);
 });
 
+test("restores: the notice appears when only another own device has got a message", async () => {
+    const [id] = await load("../released/records/received-elsewhere");
+    const notices = [];
+    for (const [entry, gone] of [[{}, []], [undefined, [[id, true]]], [undefined, []]]) {
+        const state = await newState();
+        state.changeSelf({ lostMs: [1000, 2000], receivedElsewhere: [id] });
+        const goneIds = async () => new Map(/** @type {any} */ (gone));
+        await markOrphans(state, { ...history([]), entry: async () => entry, goneIds }, []);
+        notices.push([!!state.self.isRestoreNew, !!state.self.receivedElsewhere]);
+    }
+    same(notices, [[false, false], [false, false], [true, false]]);
+});
+
 test("restores: a change of the lost time without a seed causes a line", async () => {
     const state = await newState();
     const deletion = { type: "deletion", about: toBase64(new Uint8Array(16)) };

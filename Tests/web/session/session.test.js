@@ -185,6 +185,7 @@ test("after a removal from a group the next message begins a new stream", () => 
     same(kinds(session.received({ error: { code: "NOT_A_MEMBER", to, stream, n: 2 } }, 0)), ["save", "refused"]);
     const { send } = written(post(session, to, body("3"), 0).actions)[0];
     same([send.stream === stream, send.n], [false, "1"]);
+    same(session.received({ error: { code: "NOT_A_MEMBER", to, stream, n: 2 } }, 0), []);
 });
 
 test("a message that is refused alone leaves its number to the next one", () => {

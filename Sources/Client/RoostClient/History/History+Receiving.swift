@@ -34,6 +34,7 @@ extension History {
         case .secondTurn(let turn): return try EarlierMessages(self).receive(turn, arrival)
         case .blocks(let times) where times.entries.isEmpty: return try AwaitedDevices(self).hear(arrival)
         case .blocks(let times): return try PastBlocks(self).learn(times)
+        case .received(let ids): return try ReceivedElsewhere(self).hear(ids)
         case .lifetimes(let lifetimes): return try receive(lifetimes, arrival)
         case .text(_, let marks), .file(_, let marks):
             // A message without a lifetime proves nothing: its author may not know of the change either.
@@ -186,7 +187,7 @@ extension Content {
     /// Whether it is a control message that the history takes.
     var isControlOfHistory: Bool {
         switch self {
-        case .lifetimes, .secondTurn, .blocks: true
+        case .lifetimes, .secondTurn, .blocks, .received: true
         default: false
         }
     }

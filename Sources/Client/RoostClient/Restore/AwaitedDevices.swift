@@ -21,11 +21,6 @@ package struct AwaitedDevices {
 
     private var entries: [Entry] { get throws { try history.value([Entry].self, named: AwaitedDevices.name) ?? [] } }
 
-    private static func others(of machine: DeviceMachine?) -> [DeviceID] {
-        guard let session = machine?.encryption, session.isListed else { return [] }
-        return session.keys.ownChain.readers.map(\.id).filter { $0 != session.keys.own.device }
-    }
-
     func oweReturn() throws { try history.setValue(true, named: AwaitedDevices.debtName) }
 
     /// Tells the other devices not to await this one, once it has no more copies to send.
@@ -34,12 +29,12 @@ package struct AwaitedDevices {
             try history.value(Bool.self, named: AwaitedDevices.debtName) == true
         else { return }
         try history.setValue(nil, named: AwaitedDevices.debtName)
-        guard !AwaitedDevices.others(of: machine).isEmpty else { return }
+        guard machine?.otherDevices.isEmpty == false else { return }
         try history.write(.blocks(BlockTimes()), to: history.user)
     }
 
     func add(othersOf machine: DeviceMachine?, after time: Int64) throws {
-        let devices: [DeviceID] = AwaitedDevices.others(of: machine)
+        let devices: [DeviceID] = machine?.otherDevices ?? []
         guard !devices.isEmpty else { return }
         let new: [Entry] = devices.map { Entry(device: "\($0)", untilMs: time) }
         let all: [Entry] = try entries + new
@@ -64,5 +59,13 @@ package struct AwaitedDevices {
         guard before.contains(where: isOver) else { return false }
         try history.setValue(before.filter { !isOver($0) }, named: AwaitedDevices.name)
         return true
+    }
+}
+
+extension DeviceMachine {
+    /// The account's other linked devices; none until this one is linked.
+    var otherDevices: [DeviceID] {
+        guard encryption.isListed else { return [] }
+        return encryption.keys.ownChain.readers.map(\.id).filter { $0 != encryption.keys.own.device }
     }
 }

@@ -92,6 +92,7 @@ package struct Restores {
             let changedAt: Int64 = try history.value(Int64.self, named: Restores.changeName) ?? .max
             let since: Int64 = try known.first { $0.end == own.end }?.doubted?.lowerBound ?? own.start
             hasLost = hasLost || own.isRewind || changedAt >= since || hasWaited
+            if isNews { try ReceivedElsewhere(history).tell(of: own.start...own.end, machine) }
             if !hasLost { history.emit(.notice(.databaseRestored)) }
             if !hasLost, isNews { try AwaitedDevices(history).add(othersOf: machine, after: own.end) }
         }
@@ -107,8 +108,12 @@ package struct Restores {
         try AwaitedDevices(history).follow(listed: listed)
         for time in times { try Resends(history).markOrphans(within: time, listed: listed) }
         // This device may never have fetched the reader's chain.
-        try Resends(history).warnOfOrphans(
-            within: times, listed: listed, hasSeveralDevices: { Restores.chain(of: $0, session)?.readers.count != 1 })
+        try Resends(history).warnOfOrphans(within: times, listed: listed) { name in
+            guard let chain = Restores.chain(of: name, session) else { return true }
+            // The own chain has had the removed author.
+            return name == history.user ? chain.readers.count > 1 : chain.hasHadSeveralReaders
+        }
+        try ReceivedElsewhere(history).compare()
     }
 
     private static func chain(of name: String, _ session: EncryptedSession?) -> DeviceChain? {

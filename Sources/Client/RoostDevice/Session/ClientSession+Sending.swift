@@ -166,12 +166,7 @@ extension ClientSession {
             state.outbound[index].rewind()
         }
         guard !gone.isEmpty else { return }
-        // An owner of the group may keep a refused message under its number.
-        let isSpent: Bool = error.code == .notAMember
-        state.outbound.removeAll { $0.to == to && $0.messages.isEmpty && (isSpent || $0.sentUpTo == 0) }
-        if isSpent, state.outbound.contains(where: { $0.to == to }) {
-            state.outbound.append(OutboundStream(to: to, stream: newStreamID()))
-        }
+        state.outbound.removeAll { $0.to == to && $0.messages.isEmpty && $0.sentUpTo == 0 }
         actions.append(.save)
         for id in gone { actions.append(.refused(id, error.code, text: error.text)) }
     }

@@ -51,6 +51,7 @@ private struct ContentFields: Codable {
         case latestRequest = "latest request"
         case latestAnswer = "latest answer"
         case secondTurn = "second turn"
+        case received
         case blocks
     }
 
@@ -87,9 +88,8 @@ private struct ContentFields: Codable {
             case .fileRequest: .fileRequest(try fields.file())
             case .fileAnswer:
                 .fileAnswer(try fields.file(), isThere: try !fields.flag(.gone))
-            case .resend:
-                .resend(
-                    try fields.list([Data].self, .ids).map { try fields.require(MessageID(Array($0)), .ids) })
+            case .resend: .resend(try fields.messages(.ids))
+            case .received: .received(try fields.messages(.ids))
             case .resent:
                 .resent(
                     try fields.message(.id),
@@ -162,8 +162,8 @@ private struct ContentFields: Codable {
             try write(.fileAnswer)
             try fields.encode(Data(id.bytes), forKey: .id)
             if !isThere { try fields.encode(true, forKey: .gone) }
-        case .resend(let ids):
-            try write(.resend)
+        case .resend(let ids), .received(let ids):
+            try write(content == .resend(ids) ? .resend : .received)
             try fields.encode(ids.map { Data($0.bytes) }, forKey: .ids)
         case .resent(let id, let content, let to):
             try write(.resent)
@@ -225,6 +225,10 @@ extension KeyedDecodingContainer<ContentFields.Field> {
 
     fileprivate func message(_ field: Key) throws -> MessageID {
         try require(MessageID(Array(try decode(Data.self, forKey: field))), field)
+    }
+
+    fileprivate func messages(_ field: Key) throws -> [MessageID] {
+        try list([Data].self, field).map { try require(MessageID(Array($0)), field) }
     }
 
     fileprivate func file() throws -> FileID {

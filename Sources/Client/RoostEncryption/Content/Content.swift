@@ -46,6 +46,8 @@ public enum Content: Equatable, Sendable {
     case secondTurn(SecondTurn)
     /// For the other devices of this account: when it has blocked whom.
     case blocks(BlockTimes)
+    /// For the other devices of this account, after a restore: messages that this one got in the lost time.
+    case received([MessageID])
     /// Made by a newer app, or invalid.
     case unknown
 
@@ -87,7 +89,7 @@ public enum Content: Equatable, Sendable {
     public var isControl: Bool {
         switch self {
         case .answer, .groupKeys, .verified, .lifetimes, .fileRequest, .fileAnswer, .resend, .resent: true
-        case .latestRequest, .latestAnswer, .lostIdentities, .secondTurn, .blocks: true
+        case .latestRequest, .latestAnswer, .lostIdentities, .secondTurn, .blocks, .received: true
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .unknown: false
         }
     }
@@ -105,7 +107,7 @@ public enum Content: Equatable, Sendable {
     var isForWholeGroup: Bool {
         switch self {
         case .erasure, .groupKeys, .verified, .lostIdentities, .resend, .resent, .latestRequest, .latestAnswer: false
-        case .blocks: false
+        case .blocks, .received: false
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .unknown: true
         case .answer, .lifetimes, .fileRequest, .fileAnswer, .secondTurn: true
         }

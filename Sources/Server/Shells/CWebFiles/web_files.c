@@ -468,6 +468,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/session/readers.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/session/received-elsewhere.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/session/restores.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/session/tabs.js"

@@ -214,16 +214,6 @@ import Testing
         #expect(actions == [.save, .write(.send(client.send(1, "c", id: 3)))])
     }
 
-    @Test func `after a removal from a group the next message begins a new stream`() {
-        var client = Client.online(saying: ["a", "b"])
-        let old = client.stream
-        _ = client.receive(.sent(to: bob, stream: old, upTo: 1))
-        _ = client.receive(.error(ErrorFrame(.notAMember, "removed", to: "bob", stream: old, number: 2)))
-        #expect(client.compose("c") == [.save, .write(.send(client.send(1, "c", id: 3)))])
-        #expect(client.stream != old)
-        #expect(client.receive(receipt(old, 1, 0)).contains(.tick(1, .delivered)))
-    }
-
     @Test func `messages in flight stay within the node's limit`() {
         var client = Client.online()
         for _ in 0..<(ClientSession.inFlightMax + 10) { _ = client.compose("x") }

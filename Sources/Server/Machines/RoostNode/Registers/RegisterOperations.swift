@@ -1,4 +1,3 @@
-import OrderedCollections
 import RoostConsensus
 import RoostCore
 import RoostMessages
@@ -70,8 +69,9 @@ package struct RegisterOperations: Sendable {
     /// The token of the presence hub.
     private let hub: GatewayToken
     private var random: SeededRandom
-    private var reads: OrderedDictionary<GatewayToken, Read> = [:]
-    private var rounds: OrderedDictionary<GatewayToken, Round> = [:]
+    // Thousands can be open, and the oldest ends first. An ordered dictionary would move all others each time.
+    private var reads: DenseTable<GatewayToken, Read> = DenseTable()
+    private var rounds: DenseTable<GatewayToken, Round> = DenseTable()
     private var queue = RoundQueue()
     private var recentRounds = RecentRounds()
     private var searches = Searches(searchesMax: 8192)
@@ -238,7 +238,7 @@ package struct RegisterOperations: Sendable {
 
     /// Restarts reads and rounds on slots whose owners have changed.
     mutating func restart(in ring: RingTable, after old: RingTable) {
-        for (token, read) in reads where ring.hasChanged(read.slot, since: old) { steps.append(.restartRead(token)) }
+        steps += reads.oldestFirst { ring.hasChanged($0.slot, since: old) }.map(Step.restartRead)
         steps.append(.restartRounds(since: old))
     }
 
@@ -290,13 +290,13 @@ package struct RegisterOperations: Sendable {
             guard let old = reads.removeValue(forKey: token) else { return }
             read(old.key.address, in: old.key.region, for: old.caller, &view, now: now, into: &actions)
         case .restartRounds(let old):
-            steps += rounds.filter { ring.hasChanged($1.slot, since: old) }.keys.map(Step.restartRound)
+            steps += rounds.oldestFirst { ring.hasChanged($0.slot, since: old) }.map(Step.restartRound)
         case .restartRound(let token):
             if let round = rounds[token] {
                 restart(token, at: round.slot, creates: round.creates, &view, now, &actions)
             }
         case .tickReads:
-            for (token, read) in reads where now >= read.waitUntil { steps.append(.tickRead(token)) }
+            steps += reads.oldestFirst { now >= $0.waitUntil }.map(Step.tickRead)
         case .tickRead(let token):
             guard let read = reads[token] else { return }
             if case .search(let whole, _, let attempt, _) = read.caller, !searches.isCurrent(attempt, of: whole) {
@@ -310,7 +310,7 @@ package struct RegisterOperations: Sendable {
                 send(read, token: token, in: ring, &actions)
             }
         case .tickRounds:
-            steps += rounds.keys.map(Step.tickRound)
+            steps += rounds.keys.sorted().map(Step.tickRound)
         case .tickRound(let token):
             stepRound(token, &view, &actions) { $0.timerFired(now: now, into: &$1) }
         case .tickWaiting(let token, let whole) where searches.isStuck(whole):
@@ -577,6 +577,12 @@ package struct RegisterOperations: Sendable {
         } else {
             steps.append(.tell(.nowhere(token, whole)))
         }
+    }
+}
+
+extension DenseTable where Key == GatewayToken {
+    fileprivate func oldestFirst(where isMeant: (Value) -> Bool) -> [GatewayToken] {
+        elements.filter { isMeant($1) }.map(\.0).sorted()
     }
 }
 

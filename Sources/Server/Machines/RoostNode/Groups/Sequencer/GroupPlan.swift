@@ -55,6 +55,19 @@ struct GroupPlan: Equatable, Sendable {
             held = merged + known
         }
 
+        /// Whether enough owners hold one body of this message for it to get a number.
+        func isReady(_ message: Held, among owners: Owners) -> Bool {
+            rivals[message.number].map { $0.winner(among: owners) != nil } ?? owners.isQuorum(message.holders)
+        }
+
+        /// Whether a body is the one that the owners have reported, if they have named any.
+        func expects(_ message: GatewayReply.Fetched.Message, among owners: Owners) -> Bool {
+            if let rivals = rivals[message.number] {
+                return rivals.winner(among: owners) == SHA256.hash64(message.body)
+            }
+            return held.first { $0.number == message.number }?.hash.map { $0 == SHA256.hash64(message.body) } ?? true
+        }
+
         /// Whether some owner still holds finished messages.
         var isLagging: Bool { held.first.map { $0.number <= watermark } ?? false }
     }
@@ -121,7 +134,7 @@ struct GroupPlan: Equatable, Sendable {
                 stream.blocksChanges = !isAsked
                 break
             }
-            guard waiting.rivals[held.number]?.isDecided(by: owners) ?? owners.isQuorum(held.holders) else {
+            guard waiting.isReady(held, among: owners) else {
                 stream.blocksChanges = true
                 break
             }

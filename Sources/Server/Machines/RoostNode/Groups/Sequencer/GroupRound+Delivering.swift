@@ -24,6 +24,8 @@ extension GroupRound {
         var chunk: [GroupOrder.Assignment] = []
         /// Another sequencer has delivered and finished everything up to this number.
         var publishedNumber: StreamNumber = 0
+        /// The first number that must wait for the next round's question to the owners.
+        var unchecked: StreamNumber?
         var bodies: [GroupOrder.Item: GatewayReply.Fetched.Message] = [:]
         /// The authors of the streams whose bodies were read.
         var authors: [StreamKey: Address] = [:]
@@ -92,7 +94,7 @@ extension GroupRound {
         let delivered = lastNumber
         let next = snapshot.order.window.drop { $0.number <= delivered }.prefix(GroupRound.chunkMax)
         // The sequence may contain changes that are newer than the member list that was read.
-        delivery.chunk = Array(next.prefix { $0.version <= snapshot.list.version })
+        delivery.chunk = Array(next.prefix { $0.version <= snapshot.list.version && $0.number != delivery.unchecked })
         // Another sequencer may have begun a backlog between the owners' answers. Then it has finished messages.
         if waiting[.ofBacklog(of: group)] != nil || ring.hasRegions && delivery.chunk.contains(where: isFinished) {
             enter(.readingBacklog)
@@ -130,7 +132,7 @@ extension GroupRound {
         for message in answer.messages where answer.sender != nil {
             let item = GroupOrder.Item.message(answer.key, message.number)
             guard delivery.chunk.contains(where: { $0.item == item }),
-                waiting[answer.key]?.rivals[message.number]?.isWon(by: peer, of: ring.owners(of: slot)) != false
+                waiting[answer.key]?.expects(message, among: ring.owners(of: slot)) != false
             else { continue }
             if delivery.bodies.updateValue(message, forKey: item) == nil { isNews = true }
         }

@@ -181,6 +181,9 @@ struct GroupRound: Sendable {
             // The first attempt may have succeeded, and another sequencer may have finished and published items before
             // the second. Items that have left the window are only in a newer list than the one read.
             guard order.finishCount == snapshot?.order.finishCount else { return end(.outdated, into: &actions) }
+            // The owners' answers are older than what another sequencer has numbered since, and may name another body.
+            let known: StreamNumber = snapshot?.order.window.last?.number ?? 0
+            delivery.unchecked = order.window.first { $0.number > known && !isReady($0.item) }?.number
             snapshot?.order = order
             takeChunk(now: now, into: &actions)
         case .readingBacklog:
@@ -310,6 +313,14 @@ struct GroupRound: Sendable {
         return owners.isQuorum(answered)
     }
 
+    private func isReady(_ item: GroupOrder.Item) -> Bool {
+        guard case .message(let key, let number) = item else { return true }
+        guard let stream = waiting[key], let held = stream.held.first(where: { $0.number == number }) else {
+            return false
+        }
+        return stream.isReady(held, among: ring.owners(of: slot))
+    }
+
     private var hasOwnAnswer: Bool {
         ring.owners(of: slot).firstIndex(of: node).map { answered & 1 << UInt8($0) != 0 } ?? false
     }
@@ -334,7 +345,7 @@ struct GroupRound: Sendable {
         isStuck = plan.blocking.contains(where: progress.incomplete.contains)
         // A message that has only just arrived at one owner does not hold up the others.
         let canGoOn = !isBlocked || !isStuck && !plan.items.isEmpty && order.version == snapshot.list.version
-        let isDisputed: Bool = waiting.values.contains { $0.rivals.values.contains { !$0.isDecided(by: owners) } }
+        let isDisputed: Bool = waiting.values.contains { $0.rivals.values.contains { $0.winner(among: owners) == nil } }
         guard canGoOn && !isDisputed || isLast || answered.nonzeroBitCount == owners.count else { return }
         progress.incomplete = Set(plan.blocking + plan.gapped).sorted()
         // Tell owners again that missed a finished position.

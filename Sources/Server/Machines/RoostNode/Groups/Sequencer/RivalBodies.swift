@@ -1,4 +1,3 @@
-import RoostCore
 import RoostRing
 
 /// Different bodies under one number of a sender's stream. A refused message stays with an owner that has taken it,
@@ -11,17 +10,13 @@ struct RivalBodies: Equatable, Sendable {
 
     mutating func add(_ hash: UInt64, at place: Int) { holders[hash, default: 0] |= 1 << UInt8(place) }
 
-    func isDecided(by owners: Owners) -> Bool { winners(among: owners) != 0 }
-
-    /// Whether an owner holds the body that members get.
-    func isWon(by owner: NodeID, of owners: Owners) -> Bool {
-        owners.firstIndex(of: owner).map { winners(among: owners) & 1 << UInt8($0) != 0 } ?? false
-    }
-
-    private func winners(among owners: Owners) -> UInt8 {
-        if let majority = holders.values.first(where: owners.isQuorum) { return majority }
-        guard holders.values.reduce(0, |).nonzeroBitCount == owners.count else { return 0 }
-        // No body can get a majority any more, and the stream must go on.
-        return holders.values.max { ($0.nonzeroBitCount, $0) < ($1.nonzeroBitCount, $1) } ?? 0
+    /// The hash of the body that members get; `nil` while a silent owner may decide that.
+    func winner(among owners: Owners) -> UInt64? {
+        if let majority = holders.first(where: { owners.isQuorum($0.value) }) { return majority.key }
+        guard holders.values.reduce(0, |).nonzeroBitCount == owners.count else { return nil }
+        // No body can get a quorum any more. Before a move, the current owners alone could make one `sent`.
+        let current: UInt8 = 1 << UInt8(owners.currentCount) - 1
+        func rank(_ places: UInt8) -> (Int, UInt8) { ((places & current).nonzeroBitCount, places) }
+        return holders.max { rank($0.value) < rank($1.value) }?.key
     }
 }

@@ -1,0 +1,47 @@
+import { write } from "../device/drafts.js";
+import { fromBase64 } from "../encryption/bytes.js";
+
+// Messages of a lost time that only another device of this account has got. Their author's device may be gone, and
+// then sends nothing again.
+
+/** @typedef {import("../device/state.js").State} State */
+/** @typedef {import("../history/database.js").Database} Database */
+
+const listMax = 200;
+
+/**
+ * Names each author's latest lasting message in each conversation to the other devices.
+ *
+ * @param {State} state
+ * @param {Pick<Database, "everyEntry">} database
+ * @param {number} fromMs
+ * @param {number} toMs
+ */
+export async function tellReceived(state, database, fromMs, toMs) {
+    if (!state.isListed || state.readers(state.user).length === 0) return;
+    /** @type {Map<string, { message: string, atMs: number }>} */
+    const latest = new Map();
+    for await (const { type, chat, author, message, atMs, lifetimeS } of database.everyEntry()) {
+        if (type !== "text" || !message || lifetimeS || author === state.user || atMs > toMs) continue;
+        const key = `${chat} ${author}`;
+        if (atMs >= (latest.get(key)?.atMs ?? fromMs)) latest.set(key, { message, atMs });
+    }
+    const ids = [...latest.values()].sort((a, b) => b.atMs - a.atMs).slice(0, listMax)
+        .map(({ message }) => fromBase64(message));
+    if (ids.length > 0) write(state, state.user, { type: "received", ids });
+}
+
+/**
+ * Gives the general notice if this device lacks one of them. The backlog, which may have the copies, must be open.
+ *
+ * @param {State} state
+ * @param {Pick<Database, "entry" | "goneIds">} database
+ */
+export async function compareReceived(state, database) {
+    const { receivedElsewhere, lostMs = [] } = state.self;
+    if (!receivedElsewhere || state.held.size > 0) return;
+    const gone = await database.goneIds();
+    const found = await Promise.all(receivedElsewhere.map((id) => gone.has(id) || database.entry(id)));
+    const notice = found.every(Boolean) ? {} : { isRestoreNew: true, lostSinceMs: lostMs[0] };
+    state.changeSelf({ ...notice, receivedElsewhere: undefined });
+}
