@@ -11,10 +11,10 @@ import { minute } from "./state.js";
 /** @typedef {import("./state.js").State} State */
 
 /** @param {Block} a @param {Block} b */
-const byStart = (a, b) => Number(a.startMs) - Number(b.startMs);
+export const byStart = (a, b) => Number(a.startMs) - Number(b.startMs);
 
 /** @param {Block | undefined} last @param {number} atMs The clock of the device that made `last` may be ahead. */
-const after = (last, atMs) => Math.max(Math.floor(atMs), Number(last?.startMs ?? 0) + 1);
+export const startAfter = (last, atMs) => Math.max(Math.floor(atMs), Number(last?.startMs ?? 0) + 1);
 
 /** @param {State} state @param {string} user */
 const lastBlock = (state, user, atMs = Infinity) =>
@@ -50,7 +50,7 @@ export function noteLostDevices(state, chat) {
 }
 
 /** @param {State} state @param {Block[]} more It keeps as many as fit into one message. */
-function addBlocks(state, more) {
+export function addBlocks(state, more) {
     const all = new Map([...state.self.blocks ?? [], ...more].map((one) => [`${one.user} ${one.startMs}`, one]));
     state.changeSelf({ blocks: [...all.values()].sort(byStart).slice(-200) });
 }
@@ -114,7 +114,7 @@ export function tellBlocks(state) {
 
 /** @param {State} state @param {string} user @param {boolean} isBlocked @param {number} atMs */
 export function noteBlock(state, user, isBlocked, atMs) {
-    const startMs = after(lastBlock(state, user), atMs);
+    const startMs = startAfter(lastBlock(state, user), atMs);
     addBlocks(state, [{ user, startMs, endMs: isBlocked ? undefined : startMs }]);
 }
 
@@ -134,25 +134,6 @@ export function followBlocks(state, blocked, startMs) {
     // The first list shows no line: its blocks may be years old.
     if (!state.self.blocks) addBlocks(state, news);
     else if (news.length > 0) learnBlocks(state, news);
-}
-
-/**
- * A block that the backups lack may have begun as soon as the last one was saved.
- *
- * @param {State} state
- * @param {import("../encryption/content.js").Content[]} contents
- * @param {string[]} blocked
- * @param {number} savedAtMs
- */
-export function recoverBlocks(state, contents, blocked, savedAtMs) {
-    /** @type {Block[]} */
-    const saved = contents.flatMap((content) => (content.type === "blocks" ? content.blocks : [])).sort(byStart);
-    // The device's own list must not decide: it dates the nodes' blocks to its first connection.
-    const later = blocked.flatMap((user) => {
-        const last = saved.filter((block) => block.user === user).at(-1);
-        return last && !last.endMs ? [] : { user, startMs: after(last, savedAtMs) };
-    });
-    if (saved.length + later.length > 0) addBlocks(state, [...saved, ...later]);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { toBase64 } from "../encryption/bytes.js";
-import { followBlocks, listBlocks, recoverBlocks } from "./blocks.js";
+import { addBlocks, byStart, followBlocks, listBlocks, startAfter } from "./blocks.js";
 import { write } from "./drafts.js";
 import { lostIdentities, meet, takeLostIdentities } from "./going-back.js";
 import { takeVerified, tellOfIdentity, verifiedMarks } from "./keys.js";
@@ -55,4 +55,23 @@ export async function takeRecovery(state, recovery) {
     if (time) state.changeSelf({ isRestoreNew: true, lostSinceMs: time[0] });
     recoverBlocks(state, contents, blocked, savedAtMs);
     followBlocks(state, blocked, Number(beforeMs));
+}
+
+/**
+ * A block that the backups lack may have begun as soon as the last one was saved.
+ *
+ * @param {State} state
+ * @param {Content[]} contents
+ * @param {string[]} blocked
+ * @param {number} savedAtMs
+ */
+function recoverBlocks(state, contents, blocked, savedAtMs) {
+    /** @type {import("./state.js").Block[]} */
+    const saved = contents.flatMap((content) => (content.type === "blocks" ? content.blocks : [])).sort(byStart);
+    // The device's own list must not decide: it dates the nodes' blocks to its first connection.
+    const later = blocked.flatMap((user) => {
+        const last = saved.filter((block) => block.user === user).at(-1);
+        return last && !last.endMs ? [] : { user, startMs: startAfter(last, savedAtMs) };
+    });
+    if (saved.length + later.length > 0) addBlocks(state, [...saved, ...later]);
 }

@@ -51,8 +51,8 @@ public final class AcceptPause: ChannelInboundHandler, Sendable {
     }
 }
 
-/// Adds an ``AcceptPause`` and a ``ConnectionFloodGuard`` before the handlers of a listener as soon as hummingbird
-/// exposes it: when it opens, or with its first connection.
+/// Adds an ``AcceptPause``, a ``ConnectionFloodGuard`` and ``OpenConnections`` before the handlers of a listener as soon
+/// as hummingbird exposes it: when it opens, or with its first connection.
 final class ListenerGuard: Sendable {
     private let isPlaced = Atomic<Bool>(false)
     private let onEvent: @Sendable (ClientPortEvent) -> Void
@@ -70,6 +70,7 @@ final class ListenerGuard: Sendable {
         listener.pipeline.addHandler(pause, position: .first).flatMapThrowing { [blockDuration, onEvent] in
             let floods = ConnectionFloodGuard(blockDuration: blockDuration, logger: logger, onEvent: onEvent)
             try listener.pipeline.syncOperations.addHandler(floods, position: .first)
+            try OpenConnections.place(in: listener.pipeline.syncOperations)
         }.whenFailure { error in
             logger.debug("the listener closed with its first connection", metadata: ["error": "\(error)"])
         }

@@ -194,6 +194,22 @@ struct WebSocketConnectionTests {
         }
     }
 
+    @Test func `the port keeps its own table of connections`() async throws {
+        try await TestServer.run { server in
+            func count() async throws -> Int {
+                try await server.listener.eventLoop.submit {
+                    try server.listener.pipeline.syncOperations.handler(type: OpenConnections.self).count
+                }.get()
+            }
+            // The first one places the handler.
+            _ = try await server.webSocket()
+            let (client, _) = (try await server.webSocket(), try await server.webSocket())
+            #expect(try await count() == 2)
+            client.close()
+            #expect(try await eventually { try await count() == 1 })
+        }
+    }
+
     @Test func `a WebSocket sends a close frame when the server shuts down`() async throws {
         try await TestServer.run { server in
             let (client, other) = (try await server.webSocket(), try await server.webSocket())
