@@ -154,7 +154,9 @@ export class Device {
         if (state.updates.some((update) => update.type === "message" && this.#isDoubted(update.message))) {
             state.changeSelf({ orphansMarkedFor: undefined });
             state.actions.push({ type: "doubted" });
-        } else if (state.self.receivedElsewhere && state.held.size === 0) state.actions.push({ type: "doubted" });
+        } else if (state.self.receivedElsewhere && state.isListed && state.held.size === 0) {
+            state.actions.push({ type: "doubted" });
+        }
         const records = new Map(state.records);
         state.records.clear();
         return { records, updates: state.updates.splice(0), actions: state.actions.splice(0) };

@@ -12,7 +12,7 @@ import { awaitsPrekey, fetchKeys, fetchLater, knownEntries } from "./fetching.js
 import { judge, readChain, replaceChain, sharedDevices } from "./forks.js";
 import { acceptHolder, changesHolder, differsFromAccepted, goesBack, noteChecked, setLatest } from "./going-back.js";
 import { checkOwnChain, retire, tellOfDevices, uploadChain } from "./own-keys.js";
-import { day, hour, inParts } from "./state.js";
+import { day, hour } from "./state.js";
 import { hasNewHolder } from "./trust.js";
 
 // The chains and prekeys of accounts.
@@ -290,16 +290,6 @@ export function agreeToPerson(state, user) {
         if (chat !== user) state.updates.push({ type: "identityAccepted", chat, reader: user });
     }
     return forgetIdentity(state, user);
-}
-
-/**
- * The messages that tell a new device whom the person has verified.
- *
- * @param {State} state
- */
-export function verifiedMarks(state) {
-    const all = state.people.entries.flatMap(([user, { verified }]) => (verified ? { user, identity: verified } : []));
-    return inParts(all, 200).map((people) => ({ type: "verified", people }));
 }
 
 /** @param {State} state @param {{ user: string, identity: Uint8Array }[]} people From a device of this account. */

@@ -2,8 +2,9 @@ import { toBase64 } from "../encryption/bytes.js";
 import { addBlocks, byStart, followBlocks, listBlocks, startAfter } from "./blocks.js";
 import { write } from "./drafts.js";
 import { lostIdentities, meet, takeLostIdentities } from "./going-back.js";
-import { takeVerified, tellOfIdentity, verifiedMarks } from "./keys.js";
-import { groupKeysForNewDevice, takeGroupKeys } from "./sender-keys.js";
+import { groupKeysForNewDevice, verifiedMarks } from "./handover.js";
+import { takeVerified, tellOfIdentity } from "./keys.js";
+import { takeGroupKeys } from "./sender-keys.js";
 
 // What a backup keeps of the person's decisions. It has no keys of sessions or groups.
 

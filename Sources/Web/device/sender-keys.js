@@ -22,8 +22,6 @@ const keysOfGroupMax = 4;
 const listsMax = 2000;
 /** Failed requests for the keys of a member. */
 const fetchesMax = 5;
-/** More long names would not fit into a body. */
-const keysOfMessageMax = 100;
 
 /** @param {State} state */
 const slotsOfBody = ({ link }) => (link.hasLargeGroups ? dividedSlotsMax : slotsMax);
@@ -178,25 +176,4 @@ export async function takeGroupKeys(state, from, to, { keys: given, lists = [] }
             else fetchGroup(state, name);
         }
     }
-}
-
-/**
- * What a new device needs to read and write in all groups. Take it before the entry that adds the device.
- *
- * @param {State} state
- * @returns {Content[]}
- */
-export function groupKeysForNewDevice(state) {
-    const { user, device } = state.own;
-    const groups = state.groups.all.filter(({ hasLeft }) => !hasLeft);
-    const own = groups
-        .flatMap(({ members: { group }, ownKey }) => (ownKey ? { ...ownKey.key, group, user, device } : []));
-    const others = state.senderKeys.all
-        .flatMap(({ keys, ...writer }) => keys.map(({ id: _, ...key }) => ({ ...key, ...writer })));
-    const agreed = groups.filter(({ members }) => members.agreed)
-        .map(({ members: { group, version, hashes } }) => ({ group, version, hash: hashes.get(version) }));
-    return [
-        ...inParts([...own, ...others], keysOfMessageMax).map((keys) => ({ type: "group keys", keys })),
-        ...inParts(agreed, keysOfMessageMax).map((lists) => ({ type: "group keys", keys: [], lists })),
-    ];
 }

@@ -1,9 +1,8 @@
 import { Refusal } from "../api/api.js";
 import { write } from "../device/drafts.js";
 import { lostIdentities } from "../device/going-back.js";
-import { verifiedMarks } from "../device/keys.js";
+import { groupKeysForNewDevice, verifiedMarks } from "../device/handover.js";
 import { retire } from "../device/own-keys.js";
-import { groupKeysForNewDevice } from "../device/sender-keys.js";
 import { minute } from "../device/state.js";
 import { fromBase64, isSame, join, toBase64 } from "../encryption/bytes.js";
 import { headAfterAdding, isRecoveryCode, linkAnswer } from "../encryption/chain.js";

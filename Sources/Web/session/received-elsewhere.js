@@ -10,7 +10,7 @@ import { fromBase64 } from "../encryption/bytes.js";
 const listMax = 200;
 
 /**
- * Names each author's latest lasting message in each conversation to the other devices.
+ * Names the latest lasting message of each sending device in each conversation to the other devices.
  *
  * @param {State} state
  * @param {Pick<Database, "everyEntry">} database
@@ -21,9 +21,9 @@ export async function tellReceived(state, database, fromMs, toMs) {
     if (!state.isListed || state.readers(state.user).length === 0) return;
     /** @type {Map<string, { message: string, atMs: number }>} */
     const latest = new Map();
-    for await (const { type, chat, author, message, atMs, lifetimeS } of database.everyEntry()) {
+    for await (const { type, chat, author, origin, message, atMs, lifetimeS } of database.everyEntry()) {
         if (type !== "text" || !message || lifetimeS || author === state.user || atMs > toMs) continue;
-        const key = `${chat} ${author}`;
+        const key = `${chat} ${author} ${origin?.[0]}`;
         if (atMs >= (latest.get(key)?.atMs ?? fromMs)) latest.set(key, { message, atMs });
     }
     const ids = [...latest.values()].sort((a, b) => b.atMs - a.atMs).slice(0, listMax)
@@ -39,7 +39,8 @@ export async function tellReceived(state, database, fromMs, toMs) {
  */
 export async function compareReceived(state, database) {
     const { receivedElsewhere, lostMs = [] } = state.self;
-    if (!receivedElsewhere || state.held.size > 0) return;
+    // What this step has opened is not saved yet.
+    if (!receivedElsewhere || state.held.size > 0 || state.updates.some(({ type }) => type === "message")) return;
     const gone = await database.goneIds();
     const found = await Promise.all(receivedElsewhere.map((id) => gone.has(id) || database.entry(id)));
     const notice = found.every(Boolean) ? {} : { isRestoreNew: true, lostSinceMs: lostMs[0] };

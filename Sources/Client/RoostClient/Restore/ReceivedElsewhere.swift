@@ -14,12 +14,12 @@ package struct ReceivedElsewhere {
 
     private var ids: [Data] { get throws { try history.value([Data].self, named: ReceivedElsewhere.name) ?? [] } }
 
-    /// Names each author's latest lasting message in each conversation to the other devices.
+    /// Names the latest lasting message of each sending device in each conversation to the other devices.
     func tell(of time: ClosedRange<Int64>, _ machine: DeviceMachine?) throws {
         guard machine?.otherDevices.isEmpty == false else { return }
         let sql: String = """
             SELECT hash, max(time) AS latest FROM message WHERE author <> ? AND time BETWEEN ? AND ? AND lifetime = 0
-            AND (text IS NOT NULL OR file IS NOT NULL) GROUP BY conversation, author ORDER BY latest DESC LIMIT ?
+            AND (text IS NOT NULL OR file IS NOT NULL) GROUP BY stream, author, sentOn ORDER BY latest DESC LIMIT ?
             """
         let rows: [Row] = try history.rows(sql, [history.user, time.lowerBound, time.upperBound, Content.listMax])
         let ids: [MessageID] = rows.compactMap { MessageID(column: $0["hash"]) }
@@ -40,6 +40,11 @@ package struct ReceivedElsewhere {
         let named: [MessageID] = try ids.compactMap { MessageID(column: $0) }
         guard !named.isEmpty else { return }
         try history.setValue(nil, named: ReceivedElsewhere.name)
-        if try !named.allSatisfy(history.hasRead) { try history.tell(.databaseRestored) }
+        if try !named.allSatisfy(isKnown) { try history.tell(.databaseRestored) }
+    }
+
+    /// One that waits for its repair has a line of its own.
+    private func isKnown(_ id: MessageID) throws -> Bool {
+        try history.hasRead(id) || !history.rows("SELECT 1 FROM message WHERE hash = ?", [id.data]).isEmpty
     }
 }

@@ -90,6 +90,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/device/groups.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/device/handover.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/device/keys.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/device/own-keys.js"

@@ -95,6 +95,7 @@ extension GroupRound {
         let next = snapshot.order.window.drop { $0.number <= delivered }.prefix(GroupRound.chunkMax)
         // The sequence may contain changes that are newer than the member list that was read.
         delivery.chunk = Array(next.prefix { $0.version <= snapshot.list.version && $0.number != delivery.unchecked })
+        if delivery.chunk.isEmpty, delivery.unchecked != nil { return end(.outdated, into: &actions) }
         // Another sequencer may have begun a backlog between the owners' answers. Then it has finished messages.
         if waiting[.ofBacklog(of: group)] != nil || ring.hasRegions && delivery.chunk.contains(where: isFinished) {
             enter(.readingBacklog)
