@@ -349,18 +349,25 @@ export class Database {
     }
 
     /**
-     * The latest entries of a conversation before a key, oldest first.
+     * The latest entries of a conversation before a key, or the next ones from it on. Oldest first.
      *
      * @param {string} name
      * @param {number} [count]
-     * @param {number} [before]
+     * @param {number} [key]
+     * @param {"prev" | "next"} [direction]
      */
-    async entries(name, count = 50, before = Infinity) {
-        const range = IDBKeyRange.bound([name, 0], [name, before], false, true);
+    async entries(name, count = 50, key = Infinity, direction = "prev") {
+        const [from, before] = direction === "prev" ? [0, key] : [key, Infinity];
+        const range = IDBKeyRange.bound([name, from], [name, before], false, true);
         /** @type {Entry[]} */
         const found = await this.#read("entries", (entries) =>
-            collect(entries.index("chat").openCursor(range, "prev"), count));
-        return found.reverse();
+            collect(entries.index("chat").openCursor(range, direction), count));
+        return found.sort((a, b) => a.key - b.key);
+    }
+
+    /** @param {string} name @returns {Promise<number | undefined>} Its key. */
+    async firstUnread(name) {
+        return (await this.#read("entries", (entries) => result(entries.index("unread").get(name))))?.key;
     }
 
     /**

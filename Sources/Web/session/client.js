@@ -181,6 +181,8 @@ export async function openClient(options) {
         entries: (...options) => database.entries(...options),
         /** @type {Database["entry"]} */
         entry: (message) => database.entry(message),
+        /** @type {Database["firstUnread"]} */
+        firstUnread: (name) => database.firstUnread(name),
         /** @type {Database["search"]} */
         search: (...options) => database.search(...options),
         known: () => database.known(),

@@ -1,3 +1,6 @@
+/** People leave out accents, the vowels of Arabic and Hebrew, and the nukta. Other marks are letters, as in Hindi. */
+const optional = /(?=\p{M})(?![\u3099\u309a])[\p{sc=Zinh}\p{sc=Arab}\p{sc=Hebr}\u093c]|[\p{DI}\u0640]/gu;
+
 /**
  * Without case, accents, invisible characters and the Arabic stretching stroke. Capitals turn ß into SS, and both forms
  * of a Greek sigma into one.
@@ -5,7 +8,7 @@
  * @param {string} text
  */
 export const fold = (text) =>
-    text.normalize("NFKD").replace(/[\p{M}\p{DI}\u0640]/gu, "").replace(/[‘’]/g, "'").toLowerCase().toUpperCase();
+    text.normalize("NFKD").replace(optional, "").replace(/[‘’]/g, "'").toLowerCase().toUpperCase();
 
 /** @param {string} query */
 export const wordsOf = (query) =>

@@ -20,6 +20,7 @@ const format = (options) => {
 export const clock = format({ timeStyle: "short" });
 const weekday = format({ weekday: "long" });
 const date = format({ day: "numeric", month: "short" });
+const shortDate = format({ dateStyle: "short" });
 export const fullDate = format({ day: "numeric", month: "long", year: "numeric" });
 
 /** @param {number} ms */
@@ -50,7 +51,8 @@ export function listTime(ms, nowMs) {
     const days = daysAgo(ms, nowMs);
     if (days === 0) return clock(ms);
     if (days === 1) return t("Yesterday");
-    return days > 1 && days < 7 ? weekday(ms) : date(ms);
+    if (days > 1 && days < 7) return weekday(ms);
+    return new Date(ms).getFullYear() === new Date(nowMs).getFullYear() ? date(ms) : shortDate(ms);
 }
 
 /** @param {number} ms @param {number} nowMs */

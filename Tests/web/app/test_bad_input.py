@@ -1,6 +1,8 @@
 """What must do no harm. Deleted storage and tabs that open at once are in test_devices.py."""
 
-from .world import same
+import random
+
+from .world import nodes, same
 
 MARKUP = "\"><img src=x onerror=alert(1)><u>&amp;"
 # Changes the type in a payload, as a newer client would write it.
@@ -51,6 +53,24 @@ def test_markup_in_every_field(world):
     jonas.go("search")
     jonas.page.fill(".find input", MARKUP)
     is_text(jonas, "mark")
+
+
+def test_a_pasted_table_stays_text_and_a_name_can_be_digits(world):
+    mira = world.person("mira")
+    name = str(random.randrange(10**11, 10**12))
+    nodes.register(world.nodes[0], name)
+    mira.click("a[href='#/new']")
+    mira.page.fill(".find input", name)
+    mira.press("Enter")
+    paste = """(field, text) => {
+        const clipboardData = new DataTransfer();
+        clipboardData.setData("text/plain", text);
+        clipboardData.setData("text/html", "<p></p>");
+        clipboardData.items.add(new File(["1"], "image.png", { type: "image/png" }));
+        return field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, cancelable: true }));
+    }"""
+    texts = "Eggs\t12", "https://hens.example/image.png", ""
+    same([mira.find("#write").evaluate(paste, text) for text in texts], [True, False, False])
 
 
 def test_paste_of_10_mb_and_unknown_type(world):

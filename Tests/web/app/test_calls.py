@@ -10,6 +10,7 @@ import pytest
 from harness import nodes
 from harness.http_client import request
 
+from . import playing
 from .devtools import phone_and_friend
 from .relay import ADDRESS, Relay
 from .review import review
@@ -151,6 +152,21 @@ def test_contacts_talk_directly_through_the_restart_of_their_node(world, relay):
     for tab in mira, jonas:
         is_over(tab, "Still there")
         tab.see(".event", re.compile(r"Video call, \d+:\d\d"))
+
+
+def test_a_call_ends_a_recording_and_keeps_it(world):
+    mira, jonas = people(world, "mira", "jonas")
+    jonas.make_group("Notes")
+    playing.record(jonas, 1)
+    dial(mira, jonas)
+    jonas.see(".call", "Incoming voice call")
+    jonas.until("tracks.length > 0 && tracks.every((track) => track.readyState === 'ended')")
+    jonas.click(".call-size")
+    jonas.push("Play the voice message")
+    jonas.see("body", "until the call is over")
+    jonas.click("#call-end")
+    jonas.see_no(".call")
+    jonas.see(".tray .sound")
 
 
 def test_strangers_use_only_the_relay_and_each_end_has_its_words(world, relay):

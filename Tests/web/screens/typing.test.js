@@ -17,6 +17,14 @@ test("what people type is read as the table says", async () => {
     }
 });
 
+test("a search ignores only the marks that people leave out", () => {
+    same(["केला", "किला", "कल"].filter(matcher("केला")), ["केला"]);
+    same(["がき", "かき"].filter(matcher("がき")), ["がき"]);
+    for (const [query, text] of [["cafe", "café"], ["كتب", "كَتَبَ"], ["שלום", "שָׁלוֹם"], ["जरा", "ज़रा"]]) {
+        same([text, matcher(query)(text)], [text, true]);
+    }
+});
+
 test("a search finds all its words in any order, case and spelling", () => {
     const finds = (/** @type {string} */ query) => matcher(query)("Grüße aus der Straße: it’s our trip, κόσμος ılık");
     const queries = ["strasse", "GRÜSSE", "STRAẞE", "trip\u00a0our", "it's", "ΚΟΣ", "ILIK", "„our trip“"];

@@ -1,6 +1,7 @@
 import { Call } from "../../calls/call.js";
 import { isContact } from "../../calls/path.js";
 import { isRinging } from "../../history/calls.js";
+import { giveWayToCall } from "../media/call-priority.js";
 import { CallScreen } from "./call-screen.js";
 
 // Keeps a tab to one call at a time.
@@ -53,6 +54,7 @@ function show(home, call) {
     screen?.remove();
     screen = new CallScreen(home, call);
     const ended = new AbortController();
+    giveWayToCall(ended.signal);
     const options = { signal: ended.signal };
     home.addEventListener("entries", (/** @type {any} */ { detail }) => call.take(detail), options);
     addEventListener("pagehide", () => call.leave(), options);

@@ -79,8 +79,10 @@ export class Composer {
         this.#field.addEventListener("input", () => this.#changed());
         this.#field.addEventListener("keydown", (event) => this.#press(event));
         this.#field.addEventListener("paste", (event) => {
-            const files = [...(event.clipboardData?.files ?? [])];
             const text = event.clipboardData?.getData("text/plain") ?? "";
+            // Office programs add a picture of the copied text. A copied picture comes with its address at most.
+            const isPictured = event.clipboardData?.types.includes("text/html") && /^(?!\w+:\S+$)./s.test(text.trim());
+            const files = isPictured ? [] : [...(event.clipboardData?.files ?? [])];
             if (files.length === 0 && !isLong(text)) return;
             event.preventDefault();
             const name = `${t("Pasted text")}.txt`;

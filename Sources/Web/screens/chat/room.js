@@ -1,4 +1,3 @@
-import { toast } from "../../elements/dialogs.js";
 import { egg, fill, follow, icon, make, refill, tool } from "../../elements/make.js";
 import { isolate, number, t, tCount } from "../../languages/text.js";
 import { pathTo, route } from "../../wording/route.js";
@@ -14,16 +13,13 @@ import { drawAlbum, drawFile, isTile } from "../media/attachments.js";
 import { Pane } from "../pane.js";
 import { barrierSentence, drawBarrier } from "./barrier.js";
 import { Composer, hasFinger } from "./composer.js";
+import { HistoryWindow } from "./history-window.js";
 import { MessageMenu } from "./message-menu.js";
 import { drawItem, itemsOf } from "./message.js";
 import { makePoll } from "./polls.js";
 
 /** @typedef {import("../../history/entry.js").Entry} Entry */
 
-const pageSize = 60;
-const firstPageMax = 500;
-/** Drawing more than this at once would stop the page for seconds. */
-const revealedMax = 2000;
 /** The end counts as visible within this distance. */
 const nearEndPx = 60;
 /** The head names the members of smaller groups. */
@@ -34,12 +30,9 @@ const newsLifetimeMs = 20_000;
 
 /** One conversation. */
 export class Room extends Pane {
-    /**
-     * Oldest first.
-     *
-     * @type {Entry[]}
-     */
-    #entries = [];
+    #window = new HistoryWindow(this.home.client, this.name);
+    /** The key of the conversation's latest entry, which may be beyond the window. */
+    #latest = 0;
     /**
      * Messages that others answer, and that are not among the entries.
      *
@@ -49,8 +42,6 @@ export class Room extends Pane {
     /** @type {{ key: number, count: number } | null} */
     #fresh = null;
     #isLoaded = false;
-    #isLoadingOlder = false;
-    #hasOlder = true;
     /** What the server was last told about what the person has seen. */
     #seen = "";
     /** Messages that came while the end was out of sight. */
@@ -103,7 +94,7 @@ export class Room extends Pane {
         });
         // A keyboard or a growing composer must not cover the latest message.
         new ResizeObserver(() => this.#jump.hidden && this.#toEnd()).observe(this.#log);
-        this.listen(this.#jump, "click", () => this.#toEnd("smooth"));
+        this.listen(this.#jump, "click", () => this.#toLatest("smooth"));
         this.listen(document, "visibilitychange", () => this.#look());
         this.listen(home, "online", () => {
             // The previous connection, or another tab that had it, may have lost the last word.
@@ -113,8 +104,8 @@ export class Room extends Pane {
         this.listen(window, "focus", () => this.#look());
         this.listen(window, "hashchange", () => this.#revealFound());
         this.listen(home, "history", () => {
-            this.#hasOlder = true;
-            void this.#loadOlder();
+            this.#window.hasOlder = true;
+            void this.#grow(this.#window.addOlder());
         });
         void this.#load().then(() => this.#revealFound());
         if (!hasFinger()) this.composer.focus();
@@ -125,18 +116,19 @@ export class Room extends Pane {
         this.composer?.leave();
     }
 
+    get #entries() {
+        return this.#window.entries;
+    }
+
     async #load() {
-        const unread = this.home.chats.get(this.name)?.unread ?? 0;
-        const count = Math.min(firstPageMax, Math.max(pageSize, unread + 10));
-        const entries = await this.home.client.entries(this.name, count);
-        this.#hasOlder = entries.length === count;
-        const first = entries.find(({ unread }) => unread);
-        if (first) this.#fresh = { key: first.key, count: entries.filter(({ unread }) => unread).length };
-        const known = new Set(entries.map(({ key }) => key));
-        // What arrived meanwhile is newer.
-        this.#entries = [...entries, ...this.#entries.filter(({ key }) => !known.has(key))];
+        const { unread = 0, last } = this.home.chats.get(this.name) ?? {};
+        const first = await this.home.client.firstUnread(this.name);
+        if (first !== undefined) this.#fresh = { key: first, count: Math.max(unread, 1) };
+        await this.#window.moveTo(this.#found ?? first);
+        this.#latest = Math.max(this.#latest, last?.key ?? 0, this.#entries.at(-1)?.key ?? 0);
         this.#isLoaded = true;
         this.draw();
+        if (this.#found) return;
         const mark = this.#messages.querySelector("#new");
         if (mark) mark.scrollIntoView({ block: "center" });
         else this.#toEnd();
@@ -144,9 +136,13 @@ export class Room extends Pane {
     }
 
     /** The address can name a message that a search has found. */
-    #revealFound() {
+    get #found() {
         const [, name, key] = route();
-        if (name === this.name && Number(key)) void this.#reveal(Number(key));
+        return (name === this.name && Number(key)) || undefined;
+    }
+
+    #revealFound() {
+        if (this.#found) void this.#reveal(this.#found);
         else this.#look();
     }
 
@@ -156,10 +152,9 @@ export class Room extends Pane {
      * @param {number} key
      */
     async #reveal(key) {
-        if (key < this.#entries[0]?.key) {
-            const older = await this.home.client.entries(this.name, revealedMax, this.#entries[0].key);
-            if (key < older[0]?.key) return toast(t("This message is far back. Scroll up to it."));
-            this.#prepend(older.filter((entry) => entry.key >= key));
+        if (!this.#window.covers(key)) {
+            if (!await this.#window.moveTo(key)) return;
+            this.draw();
         }
         /** @type {HTMLElement | null} */
         const message = this.#messages.querySelector(`[data-key="${key}"]`);
@@ -169,41 +164,36 @@ export class Room extends Pane {
         this.#scrolled();
     }
 
-    /** @param {Entry[]} older */
-    #prepend(older) {
-        const fromEnd = this.#log.scrollHeight - this.#log.scrollTop;
-        const first = this.#entries[0]?.key ?? Infinity;
-        this.#entries = [...older.filter(({ key }) => key < first), ...this.#entries];
+    /** @param {Promise<boolean>} growing What the person looks at stays in its place. */
+    async #grow(growing) {
+        if (!await growing) return;
+        const { top } = this.#log.getBoundingClientRect();
+        const anchor = this.#drawn.find((message) => message.getBoundingClientRect().top >= top) ?? this.#drawn.at(-1);
+        const place = () =>
+            this.#messages.querySelector(`[data-key="${anchor?.dataset.key}"]`)?.getBoundingClientRect().top;
+        const before = place();
         this.draw();
-        this.#log.scrollTop = this.#log.scrollHeight - fromEnd;
+        const after = place();
+        if (before !== undefined && after !== undefined) this.#log.scrollTop += after - before;
+        this.#scrolled();
     }
 
-    async #loadOlder() {
-        if (this.#isLoadingOlder || !this.#hasOlder || !this.#isLoaded) return;
-        this.#isLoadingOlder = true;
-        const older = await this.home.client.entries(this.name, pageSize, this.#entries[0]?.key);
-        this.#hasOlder = older.length === pageSize;
-        this.#prepend(older);
-        this.#isLoadingOlder = false;
+    get #drawn() {
+        return /** @type {HTMLElement[]} */ ([...this.#messages.querySelectorAll("[data-key]")]);
     }
 
     /** @param {import("../../history/store.js").Changed} changed */
-    #take({ entries, gone }) {
-        const own = entries.filter(({ chat }) => chat === this.name);
-        const isGone = new Set(gone);
-        const last = this.#entries.at(-1)?.key ?? 0;
-        const known = new Map(this.#entries.filter(({ key }) => !isGone.has(key)).map((entry) => [entry.key, entry]));
-        const added = own.filter(({ key }) => key > last);
-        const first = this.#hasOlder && this.#entries[0]?.key || 0;
-        for (const entry of own) if (entry.key >= first) known.set(entry.key, entry);
-        if (own.length === 0 && known.size === this.#entries.length) return;
+    #take(changed) {
         const wasAtEnd = this.#isAtEnd;
-        this.#entries = [...known.values()].sort((a, b) => a.key - b.key);
+        if (!this.#window.take(changed)) return;
+        const added = changed.entries.filter(({ chat, key }) => chat === this.name && key > this.#latest);
+        for (const { key } of added) this.#latest = Math.max(this.#latest, key);
         if (!this.#isLoaded) return;
         this.draw();
         for (const { key } of added) this.#messages.querySelector(`[data-key="${key}"]`)?.classList.add("fresh");
         const fromOthers = added.filter(({ author, type }) => author !== this.home.user && type !== "event");
-        if (wasAtEnd || added.some(({ author }) => author === this.home.user)) this.#toEnd();
+        // What another own device writes, or a line, must not skip unread messages.
+        if (wasAtEnd || added.some(({ id }) => id !== undefined)) void this.#toLatest();
         else this.#missed += fromOthers.length;
         this.#say(fromOthers);
         this.#scrolled();
@@ -215,10 +205,10 @@ export class Room extends Pane {
         this.#drawHold();
         if (!this.#isLoaded) return;
         const items = itemsOf(this.home, this.#entries, { fresh: this.#fresh, find: (id) => this.#find(id) });
-        if (!this.#hasOlder) items.unshift({ key: "notice", type: "notice", ...this.#notice() });
+        if (!this.#window.hasOlder) items.unshift({ key: "notice", type: "notice", ...this.#notice() });
         const typing = isGroup(this.name) ? "" : typingSentence(this.home, this.name, true);
-        if (typing) items.push({ key: "typing", type: "typing", text: typing });
-        items.push(...uploadsOf(this.home).itemsOf(this.name));
+        if (typing && !this.#window.hasNewer) items.push({ key: "typing", type: "typing", text: typing });
+        if (!this.#window.hasNewer) items.push(...uploadsOf(this.home).itemsOf(this.name));
         follow(this.#messages, joinAlbums(items, isTile), (item) => this.#drawItem(item));
         this.menu?.follow(this.#messages);
         if (wasAtEnd) this.#toEnd();
@@ -313,8 +303,21 @@ export class Room extends Pane {
         return undefined;
     }
 
+    get #belowPx() {
+        return this.#log.scrollHeight - this.#log.scrollTop - this.#log.clientHeight;
+    }
+
     get #isAtEnd() {
-        return this.#log.scrollHeight - this.#log.scrollTop - this.#log.clientHeight < nearEndPx;
+        return !this.#window.hasNewer && this.#belowPx < nearEndPx;
+    }
+
+    /** @param {ScrollBehavior} [behavior] */
+    async #toLatest(behavior) {
+        if (!this.#window.hasNewer) return this.#toEnd(behavior);
+        if (!await this.#window.moveTo()) return;
+        this.draw();
+        this.#toEnd();
+        this.#scrolled();
     }
 
     /** @param {ScrollBehavior} [behavior] */
@@ -329,7 +332,8 @@ export class Room extends Pane {
         fill(this.#jump, {}, icon("down", "s"),
             this.#missed > 0 && make("span", { class: "count" }, number(this.#missed)),
             make("span", { class: "sr" }, t("Jump to the latest message")));
-        if (this.#log.scrollTop < this.#log.clientHeight) void this.#loadOlder();
+        if (this.#isLoaded && this.#log.scrollTop < this.#log.clientHeight) void this.#grow(this.#window.addOlder());
+        if (this.#isLoaded && this.#belowPx < this.#log.clientHeight) void this.#grow(this.#window.addNewer());
         this.#look();
     }
 
@@ -339,8 +343,7 @@ export class Room extends Pane {
         // On a phone, another pane may be in its place.
         if (!this.offsetParent) return;
         const edge = this.#log.getBoundingClientRect().bottom;
-        const shown = /** @type {HTMLElement[]} */ ([...this.#messages.querySelectorAll("[data-key]")]);
-        const lowest = shown.reverse().find((message) => message.getBoundingClientRect().top < edge);
+        const lowest = this.#drawn.reverse().find((message) => message.getBoundingClientRect().top < edge);
         const upTo = this.#isAtEnd ? (this.#entries.at(-1)?.key ?? 0) : Number(lowest?.dataset.key ?? 0);
         const { stored = {}, seen = {}, unread = 0 } = this.home.chats.get(this.name) ?? {};
         const isBehind = unread > 0 || Object.entries(stored).some(([stream, n]) => n > (seen[stream] ?? 0));

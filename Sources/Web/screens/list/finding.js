@@ -41,6 +41,11 @@ export function typedMobile(text) {
 export async function findPerson(api, text) {
     const kind = kindOf(text);
     if (kind === "name") return api.get(`users/${typedName(text)}`);
+    if (kind === "mobile" && !readMobile(text) && readName(text)) {
+        // If no such name exists, the person has meant a number.
+        return api.get(`users/${readName(text)}`)
+            .catch((error) => (isUnknown(error) ? typedMobile(text) : Promise.reject(error)));
+    }
     const handle = kind === "email" ? typedEmail(text) : typedMobile(text);
     try {
         return await api.get(`users?${kind}=${encodeURIComponent(handle)}`);

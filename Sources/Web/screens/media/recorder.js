@@ -2,6 +2,7 @@ import { make, tool } from "../../elements/make.js";
 import { Recording } from "../../files/recording.js";
 import { columnsOf } from "../../files/waveform.js";
 import { t } from "../../languages/text.js";
+import { isInCall, notInCall } from "./call-priority.js";
 import { bars, drawWave, timeText } from "./wave.js";
 
 /** @param {any} error */
@@ -15,13 +16,14 @@ function explainMicrophone(error) {
 }
 
 /**
- * Records a voice message. The recording also ends when its controls are out of sight.
+ * Records a voice message. The recording also ends when its controls are out of sight, and at a call.
  *
  * @param {HTMLElement} covered The controls take its place.
  * @param {() => void} onLevel Is called often while the microphone is on.
  * @returns {Promise<{ file?: File, isToSend?: boolean, problem?: string }>}
  */
 export async function record(covered, onLevel) {
+    if (isInCall()) return { problem: notInCall() };
     const time = make("span", { class: "num", role: "timer" }, timeText(0));
     const track = make("div", { class: "track" });
     /** @type {Recording} */
@@ -39,7 +41,7 @@ export async function record(covered, onLevel) {
         track, stop, tool("send", t("Send"), { class: "main", click: send }));
     try {
         recording = await Recording.begin(() => {
-            if (!controls.offsetParent) recording.stop();
+            if (!controls.offsetParent || isInCall()) recording.stop();
             time.textContent = timeText(Math.floor(recording.durationMs / 1000));
             const latest = [...Array(bars).fill(0), ...recording.levels].slice(-bars);
             track.replaceChildren(drawWave(columnsOf(latest, bars)));
