@@ -20,7 +20,7 @@ const plain = (text) => (new TextEncoder().encode(text).length > bytesMax ? "" :
 const dialled = (text) => plain(text).replace(/^tel:| /g, "").replace(/\(0\)|[-./()]/g, "").replace(/^00/, "+");
 
 /**
- * What a text is meant to be, valid or not. A user name that looks like a number needs its `@`.
+ * What a text is meant to be, valid or not. With its `@`, a name of digits is no number.
  *
  * @param {string} text
  */

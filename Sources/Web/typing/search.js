@@ -1,5 +1,5 @@
 /** People leave out accents, the vowels of Arabic and Hebrew, and the nukta. Other marks are letters, as in Hindi. */
-const optional = /(?=\p{M})(?![\u3099\u309a])[\p{sc=Zinh}\p{sc=Arab}\p{sc=Hebr}\u093c]|[\p{DI}\u0640]/gu;
+const optional = /(?=\p{M})(?![\u3099\u309a])[\p{sc=Zinh}\p{sc=Arab}\p{sc=Hebr}]|[\p{DI}\u0640\u093c\u09bc\u0a3c]/gu;
 
 /**
  * Without case, accents, invisible characters and the Arabic stretching stroke. Capitals turn ß into SS, and both forms

@@ -69,8 +69,8 @@ def test_a_pasted_table_stays_text_and_a_name_can_be_digits(world):
         clipboardData.items.add(new File(["1"], "image.png", { type: "image/png" }));
         return field.dispatchEvent(new ClipboardEvent("paste", { clipboardData, cancelable: true }));
     }"""
-    texts = "Eggs\t12", "https://hens.example/image.png", ""
-    same([mira.find("#write").evaluate(paste, text) for text in texts], [True, False, False])
+    texts = "Eggs\t12", "12:30", "https://hens.example/image.png", ""
+    same([mira.find("#write").evaluate(paste, text) for text in texts], [True, True, False, False])
 
 
 def test_paste_of_10_mb_and_unknown_type(world):

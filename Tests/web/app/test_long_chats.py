@@ -54,3 +54,19 @@ def test_a_chat_opens_at_the_first_unread_message_and_at_any_result(world):
     assert drawn(mira)[1] < 300
     mira.click(".jump")
     is_in_sight(mira, COUNT)
+
+
+def test_a_chat_that_nobody_looks_at_keeps_its_first_unread_message_in_sight(world):
+    mira = world.person("mira")
+    bob = Terminal(world, world.new_name("bob"), "--register", "--to", mira.name)
+    bob.see("connected to")
+    bob.say("Hello")
+    mira.click(".row.new", "Hello")
+    mira.see_no(".row.new")
+    mira.page.evaluate("void (document.hasFocus = () => false)")
+    for number in range(1, 61):
+        bob.say(f"Egg {number}!")
+    mira.see(".row.new", "Unread: 60")
+    mira.page.evaluate("delete document.hasFocus, dispatchEvent(new Event('focus'))")
+    mira.until("/Unread: [2-5]\\d/.test(document.querySelector('.row.new')?.textContent)")
+    is_in_sight(mira, 1)

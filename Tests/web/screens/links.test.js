@@ -21,3 +21,8 @@ test("an absurd time from the server is shown as 1970", () => {
     const shown = (/** @type {number} */ ms) => [clock(ms), dayOf(ms), dayName(ms, 1e12), listTime(ms, ms)];
     for (const ms of [Number.MAX_SAFE_INTEGER, -1e300, NaN]) same(shown(ms), shown(0));
 });
+
+test("a date of another year has its year in a list", () => {
+    const nowMs = Date.UTC(2027, 5, 15);
+    same([2027, 2026].map((year) => /2[67]/.test(listTime(Date.UTC(year, 2, 10, 12), nowMs))), [false, true]);
+});

@@ -64,16 +64,19 @@ export class Composer {
     #home;
     #chat;
     #onEditLast;
+    #onSend;
 
     /**
      * @param {import("../home/home.js").Home} home
      * @param {string} chat
      * @param {() => void} editLast The person wants to change the latest own message.
+     * @param {() => void} onSend
      */
-    constructor(home, chat, editLast) {
+    constructor(home, chat, editLast, onSend) {
         this.#home = home;
         this.#chat = chat;
         this.#onEditLast = editLast;
+        this.#onSend = onSend;
         this.#field.value = home.chats.get(chat)?.draft ?? "";
         this.#field.enterKeyHint = hasFinger() ? "enter" : "send";
         this.#field.addEventListener("input", () => this.#changed());
@@ -81,7 +84,8 @@ export class Composer {
         this.#field.addEventListener("paste", (event) => {
             const text = event.clipboardData?.getData("text/plain") ?? "";
             // Office programs add a picture of the copied text. A copied picture comes with its address at most.
-            const isPictured = event.clipboardData?.types.includes("text/html") && /^(?!\w+:\S+$)./s.test(text.trim());
+            const isPictured = event.clipboardData?.types.includes("text/html")
+                && !/^((https?|data|blob|file):\S+)?$/.test(text.trim());
             const files = isPictured ? [] : [...(event.clipboardData?.files ?? [])];
             if (files.length === 0 && !isLong(text)) return;
             event.preventDefault();
@@ -266,6 +270,7 @@ export class Composer {
         this.#above = null;
         this.#emoji.close();
         this.#draw();
+        if (!isEdit) this.#onSend();
         try {
             if (isEdit) await this.#home.client.send({ ...draft, kind: "EDIT" });
             else if (attached.length > 0) await uploadsOf(this.#home).add(this.#chat, await taken, text, draft.about);

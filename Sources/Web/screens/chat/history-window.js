@@ -7,11 +7,17 @@
 const pageSize = 60;
 const entriesMax = 480;
 
+/** @param {Entry[]} page */
+const startOf = (page) => (page.length < pageSize ? 0 : page[0].key);
+/** @param {Entry[]} page */
+const endOf = (page) => (page.length < pageSize ? Infinity : page[pageSize - 1].key);
+
 export class HistoryWindow {
     /** @type {Entry[]} Oldest first. */
     entries = [];
-    hasOlder = true;
-    hasNewer = false;
+    /** It has all entries from the first of these keys to the second. 0 and `Infinity` are the conversation's ends. */
+    #from = Infinity;
+    #upTo = Infinity;
     /** @type {Set<Changed[]>} For each open read, the changes that it may have missed. */
     #reads = new Set();
     /** Rises when the window moves, which outdates the open reads. */
@@ -25,10 +31,17 @@ export class HistoryWindow {
         this.#name = name;
     }
 
+    get hasOlder() {
+        return this.#from > 0;
+    }
+
+    get hasNewer() {
+        return this.#upTo < Infinity;
+    }
+
     /** @param {number} key */
     covers(key) {
-        return (!this.hasOlder || key >= this.entries[0]?.key)
-            && (!this.hasNewer || key <= Number(this.entries.at(-1)?.key));
+        return this.#from <= key && key <= this.#upTo;
     }
 
     /**
@@ -41,28 +54,24 @@ export class HistoryWindow {
         const pages = Promise.all([this.#older(key), key === undefined ? [] : this.#newer(key)]);
         return this.#read(pages, ([older, newer]) => {
             this.entries = [...older, ...newer];
-            [this.hasOlder, this.hasNewer] = [older.length === pageSize, newer.length === pageSize];
+            [this.#from, this.#upTo] = [startOf(older), endOf(newer)];
         });
     }
 
     /** Adds a page at the top, unless it moves or grows already. Returns whether it has. */
     async addOlder() {
-        return this.hasOlder && this.#reads.size === 0 && this.#read(this.#older(this.entries[0]?.key), (older) => {
-            const all = [...older, ...this.entries];
-            this.entries = all.slice(0, entriesMax);
-            this.hasOlder = older.length === pageSize;
-            this.hasNewer ||= all.length > entriesMax;
+        return this.hasOlder && this.#reads.size === 0 && this.#read(this.#older(this.#from), (older) => {
+            this.#from = startOf(older);
+            this.#keep([...older, ...this.entries], "oldest");
         });
     }
 
     /** The same at the bottom. */
     async addNewer() {
-        const last = this.entries.at(-1)?.key ?? 0;
-        return this.hasNewer && this.#reads.size === 0 && this.#read(this.#newer(last), (newer) => {
-            const all = [...this.entries, ...newer.filter(({ key }) => key > last)];
-            this.entries = all.slice(-entriesMax);
-            this.hasNewer = newer.length === pageSize;
-            this.hasOlder ||= all.length > entriesMax;
+        return this.hasNewer && this.#reads.size === 0 && this.#read(this.#newer(this.#upTo), (newer) => {
+            const added = newer.filter(({ key }) => key > this.#upTo);
+            this.#upTo = endOf(newer);
+            this.#keep([...this.entries, ...added], "newest");
         });
     }
 
@@ -70,21 +79,30 @@ export class HistoryWindow {
      * Returns whether the change concerns this conversation.
      *
      * @param {Changed} changed
+     * @param {boolean} isAtEnd The reader is there, so a full window drops its oldest entries.
      */
-    take(changed) {
+    take(changed, isAtEnd) {
         for (const missed of this.#reads) missed.push(changed);
-        return this.#apply(changed);
+        return this.#apply(changed, isAtEnd);
     }
 
-    /** @param {Changed} changed */
-    #apply({ entries, gone }) {
+    /** @param {Changed} changed @param {boolean} isAtEnd */
+    #apply({ entries, gone }, isAtEnd) {
         const own = entries.filter(({ chat }) => chat === this.#name);
         const isGone = new Set(gone);
         const known = new Map(this.entries.filter(({ key }) => !isGone.has(key)).map((entry) => [entry.key, entry]));
         if (own.length === 0 && known.size === this.entries.length) return false;
-        for (const entry of own) if (this.entries.length === 0 || this.covers(entry.key)) known.set(entry.key, entry);
-        this.entries = [...known.values()].sort((a, b) => a.key - b.key);
+        for (const entry of own) if (this.covers(entry.key)) known.set(entry.key, entry);
+        this.#keep([...known.values()].sort((a, b) => a.key - b.key), isAtEnd ? "newest" : "oldest");
         return true;
+    }
+
+    /** @param {Entry[]} all @param {"oldest" | "newest"} kept Which stay if there are too many. */
+    #keep(all, kept) {
+        this.entries = kept === "oldest" ? all.slice(0, entriesMax) : all.slice(-entriesMax);
+        if (all.length <= entriesMax) return;
+        if (kept === "oldest") this.#upTo = this.entries[entriesMax - 1].key;
+        else this.#from = this.entries[0].key;
     }
 
     /** @param {number} [before] */
@@ -104,7 +122,7 @@ export class HistoryWindow {
         const result = await reading.finally(() => this.#reads.delete(missed));
         if (moves !== this.#moves) return false;
         take(result);
-        for (const changed of missed) this.#apply(changed);
+        for (const changed of missed) this.#apply(changed, false);
         return true;
     }
 }

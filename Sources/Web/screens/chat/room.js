@@ -42,6 +42,7 @@ export class Room extends Pane {
     /** @type {{ key: number, count: number } | null} */
     #fresh = null;
     #isLoaded = false;
+    #wasNearEnd = true;
     /** What the server was last told about what the person has seen. */
     #seen = "";
     /** Messages that came while the end was out of sight. */
@@ -59,7 +60,7 @@ export class Room extends Pane {
 
     begin() {
         const { home, name } = this;
-        this.composer = new Composer(home, name, () => this.#editLast());
+        this.composer = new Composer(home, name, () => this.#editLast(), () => this.#toLatest());
         this.menu = new MessageMenu(home, this.composer, (key) => this.#entries.find((entry) => entry.key === key));
         fill(this, { class: "pane room", role: "region" }, this.#head, this.#log, this.#drop,
             make("div", { class: "foot" }, this.#jump, this.#hold, this.composer.element), this.menu.element);
@@ -93,7 +94,7 @@ export class Room extends Pane {
             this.composer?.attach([...event.dataTransfer.files]);
         });
         // A keyboard or a growing composer must not cover the latest message.
-        new ResizeObserver(() => this.#jump.hidden && this.#toEnd()).observe(this.#log);
+        new ResizeObserver(() => this.#jump.hidden && this.#follow(false)).observe(this.#log);
         this.listen(this.#jump, "click", () => this.#toLatest("smooth"));
         this.listen(document, "visibilitychange", () => this.#look());
         this.listen(home, "online", () => {
@@ -104,8 +105,8 @@ export class Room extends Pane {
         this.listen(window, "focus", () => this.#look());
         this.listen(window, "hashchange", () => this.#revealFound());
         this.listen(home, "history", () => {
-            this.#window.hasOlder = true;
-            void this.#grow(this.#window.addOlder());
+            const key = this.#isAtEnd ? undefined : Number(this.#topmost?.dataset.key) || undefined;
+            if (this.#isLoaded) void this.#grow(this.#window.moveTo(key));
         });
         void this.#load().then(() => this.#revealFound());
         if (!hasFinger()) this.composer.focus();
@@ -156,10 +157,10 @@ export class Room extends Pane {
             if (!await this.#window.moveTo(key)) return;
             this.draw();
         }
-        /** @type {HTMLElement | null} */
-        const message = this.#messages.querySelector(`[data-key="${key}"]`);
+        // It may be gone by now.
+        const message = this.#drawn.reverse().find(({ dataset }) => Number(dataset.key) <= key) ?? this.#drawn[0];
         message?.scrollIntoView({ block: "center" });
-        message?.classList.add("found");
+        message?.classList.toggle("found", message.dataset.key === `${key}`);
         message?.focus({ preventScroll: true });
         this.#scrolled();
     }
@@ -167,15 +168,22 @@ export class Room extends Pane {
     /** @param {Promise<boolean>} growing What the person looks at stays in its place. */
     async #grow(growing) {
         if (!await growing) return;
-        const { top } = this.#log.getBoundingClientRect();
-        const anchor = this.#drawn.find((message) => message.getBoundingClientRect().top >= top) ?? this.#drawn.at(-1);
-        const place = () =>
-            this.#messages.querySelector(`[data-key="${anchor?.dataset.key}"]`)?.getBoundingClientRect().top;
-        const before = place();
+        const key = this.#topmost?.dataset.key;
+        const before = this.#topOf(key);
         this.draw();
-        const after = place();
-        if (before !== undefined && after !== undefined) this.#log.scrollTop += after - before;
+        this.#log.scrollTop += this.#topOf(key) - before || 0;
         this.#scrolled();
+    }
+
+    /** @param {number | string} [key] How far below the upper edge that message is; NaN if it is not drawn. */
+    #topOf(key) {
+        const message = this.#messages.querySelector(`[data-key="${key}"]`);
+        return Number(message?.getBoundingClientRect().top) - this.#log.getBoundingClientRect().top;
+    }
+
+    get #topmost() {
+        const { top } = this.#log.getBoundingClientRect();
+        return this.#drawn.find((message) => message.getBoundingClientRect().top >= top) ?? this.#drawn.at(-1);
     }
 
     get #drawn() {
@@ -185,16 +193,17 @@ export class Room extends Pane {
     /** @param {import("../../history/store.js").Changed} changed */
     #take(changed) {
         const wasAtEnd = this.#isAtEnd;
-        if (!this.#window.take(changed)) return;
+        const quoted = [...this.#answered].filter(([id, entry]) =>
+            changed.gone.includes(entry?.key ?? NaN) || changed.entries.some(({ message }) => message === id));
+        for (const [id] of quoted) this.#answered.delete(id);
+        if (!this.#window.take(changed, wasAtEnd && this.#isWatched) && quoted.length === 0) return;
         const added = changed.entries.filter(({ chat, key }) => chat === this.name && key > this.#latest);
         for (const { key } of added) this.#latest = Math.max(this.#latest, key);
         if (!this.#isLoaded) return;
         this.draw();
         for (const { key } of added) this.#messages.querySelector(`[data-key="${key}"]`)?.classList.add("fresh");
         const fromOthers = added.filter(({ author, type }) => author !== this.home.user && type !== "event");
-        // What another own device writes, or a line, must not skip unread messages.
-        if (wasAtEnd || added.some(({ id }) => id !== undefined)) void this.#toLatest();
-        else this.#missed += fromOthers.length;
+        if (!this.#isAtEnd) this.#missed += fromOthers.length;
         this.#say(fromOthers);
         this.#scrolled();
     }
@@ -211,7 +220,7 @@ export class Room extends Pane {
         if (!this.#window.hasNewer) items.push(...uploadsOf(this.home).itemsOf(this.name));
         follow(this.#messages, joinAlbums(items, isTile), (item) => this.#drawItem(item));
         this.menu?.follow(this.#messages);
-        if (wasAtEnd) this.#toEnd();
+        if (wasAtEnd) this.#follow(this.#isWatched);
     }
 
     /** @param {import("./message.js").Item} item @returns {HTMLElement} */
@@ -308,7 +317,21 @@ export class Room extends Pane {
     }
 
     get #isAtEnd() {
-        return !this.#window.hasNewer && this.#belowPx < nearEndPx;
+        // A pane that is hidden has no sizes.
+        if (this.#log.clientHeight > 0) this.#wasNearEnd = this.#belowPx < nearEndPx;
+        return this.#wasNearEnd && !this.#window.hasNewer;
+    }
+
+    /** On a phone, another pane may be in its place. */
+    get #isWatched() {
+        return document.visibilityState === "visible" && document.hasFocus() && !!this.offsetParent;
+    }
+
+    /** @param {boolean} isWatched Otherwise the first unread message must stay in sight. */
+    #follow(isWatched) {
+        this.#toEnd();
+        if (isWatched) return;
+        this.#log.scrollTop += Math.min(0, this.#topOf(this.#entries.find(({ unread }) => unread)?.key) || 0);
     }
 
     /** @param {ScrollBehavior} [behavior] */
@@ -339,9 +362,7 @@ export class Room extends Pane {
 
     /** Tells the server what the person sees: the messages down to the lower edge, if somebody is there to look. */
     #look() {
-        if (this.isGone || !this.#isLoaded || document.visibilityState !== "visible" || !document.hasFocus()) return;
-        // On a phone, another pane may be in its place.
-        if (!this.offsetParent) return;
+        if (this.isGone || !this.#isLoaded || !this.#isWatched) return;
         const edge = this.#log.getBoundingClientRect().bottom;
         const lowest = this.#drawn.reverse().find((message) => message.getBoundingClientRect().top < edge);
         const upTo = this.#isAtEnd ? (this.#entries.at(-1)?.key ?? 0) : Number(lowest?.dataset.key ?? 0);
@@ -380,7 +401,7 @@ export class Room extends Pane {
 
     #editLast() {
         const entry = this.#entries.filter(({ author, type }) => author === this.home.user && type === "text").at(-1);
-        if (entry && this.menu?.canEdit(entry)) this.composer?.edit(entry);
+        if (entry && !this.#window.hasNewer && this.menu?.canEdit(entry)) this.composer?.edit(entry);
     }
 
     /** @param {any} event */

@@ -41,8 +41,8 @@ export function typedMobile(text) {
 export async function findPerson(api, text) {
     const kind = kindOf(text);
     if (kind === "name") return api.get(`users/${typedName(text)}`);
-    if (kind === "mobile" && !readMobile(text) && readName(text)) {
-        // If no such name exists, the person has meant a number.
+    if (kind === "mobile" && /^[1-9]/.test(readName(text) ?? "")) {
+        // It is a name of digits, or a number without its country. With a leading 0 it is rather a number.
         return api.get(`users/${readName(text)}`)
             .catch((error) => (isUnknown(error) ? typedMobile(text) : Promise.reject(error)));
     }

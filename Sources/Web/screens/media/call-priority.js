@@ -11,7 +11,8 @@ export const notInCall = () => t("This has to wait until the call is over.");
 
 /** @param {EventTarget | null} player Returns whether it has stopped one. */
 function silence(player) {
-    if (!(player instanceof HTMLMediaElement) || player.muted || player.closest(".call")) return false;
+    if (!(player instanceof HTMLMediaElement) || player.closest(".call")) return false;
+    if (player.paused || player.muted) return false;
     player.pause();
     return true;
 }
@@ -20,5 +21,8 @@ function silence(player) {
 export function giveWayToCall(signal) {
     latestCall = signal;
     document.querySelectorAll("audio, video").forEach(silence);
-    document.addEventListener("play", ({ target }) => silence(target) && toast(notInCall()), { capture: true, signal });
+    for (const type of ["play", "volumechange"]) {
+        const refuse = (/** @type {Event} */ { target }) => silence(target) && toast(notInCall());
+        document.addEventListener(type, refuse, { capture: true, signal });
+    }
 }
