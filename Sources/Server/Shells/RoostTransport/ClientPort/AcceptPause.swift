@@ -51,8 +51,8 @@ public final class AcceptPause: ChannelInboundHandler, Sendable {
     }
 }
 
-/// Adds an ``AcceptPause``, a ``ConnectionFloodGuard`` and ``OpenConnections`` before the handlers of a listener as soon
-/// as hummingbird exposes it: when it opens, or with its first connection.
+/// Adds an ``AcceptPause``, a ``ConnectionFloodGuard`` and ``OpenConnections`` before the handlers of a listener as
+/// soon as hummingbird exposes it: when it opens, or with its first connection.
 final class ListenerGuard: Sendable {
     private let isPlaced = Atomic<Bool>(false)
     private let onEvent: @Sendable (ClientPortEvent) -> Void
