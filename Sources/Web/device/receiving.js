@@ -224,6 +224,10 @@ export async function apply(state, { place, device, kind, to }, content, message
             ?.filter((one) => one.device !== `${device}` || one.untilMs > place.atMs);
         state.changeSelf({ awaitedDevices });
     }
+    if (["edit", "deletion", "erasure"].includes(content.type) && writer.user !== state.user) {
+        const all = [...state.self.receivedChanges ?? [], { id: message, atMs: place.atMs }];
+        state.changeSelf({ receivedChanges: all.slice(-50) });
+    }
     if (content.type === "received" && isOwn && (state.self.lostMs?.[1] ?? -1) >= linkedAtMs(state)) {
         const named = [...state.self.receivedElsewhere ?? [], ...content.ids.map(toBase64)];
         state.changeSelf({ receivedElsewhere: named.slice(-200) });

@@ -10,7 +10,7 @@ import { fromBase64 } from "../encryption/bytes.js";
 const listMax = 200;
 
 /**
- * Names the latest lasting message of each sending device in each conversation to the other devices.
+ * Names the changes to the other devices, and the latest lasting message of each sending device in each chat.
  *
  * @param {State} state
  * @param {Pick<Database, "everyEntry">} database
@@ -19,15 +19,16 @@ const listMax = 200;
  */
 export async function tellReceived(state, database, fromMs, toMs) {
     if (!state.isListed || state.readers(state.user).length === 0) return;
-    /** @type {Map<string, { message: string, atMs: number }>} */
+    /** @type {Map<string, { id: string, atMs: number }>} */
     const latest = new Map();
     for await (const { type, chat, author, origin, message, atMs, lifetimeS } of database.everyEntry()) {
         if (type !== "text" || !message || lifetimeS || author === state.user || atMs > toMs) continue;
         const key = `${chat} ${author} ${origin?.[0]}`;
-        if (atMs >= (latest.get(key)?.atMs ?? fromMs)) latest.set(key, { message, atMs });
+        if (atMs >= (latest.get(key)?.atMs ?? fromMs)) latest.set(key, { id: message, atMs });
     }
-    const ids = [...latest.values()].sort((a, b) => b.atMs - a.atMs).slice(0, listMax)
-        .map(({ message }) => fromBase64(message));
+    const changes = state.self.receivedChanges?.filter(({ atMs }) => fromMs <= atMs && atMs <= toMs) ?? [];
+    const ids = [...changes, ...[...latest.values()].sort((a, b) => b.atMs - a.atMs)].slice(0, listMax)
+        .map(({ id }) => fromBase64(id));
     if (ids.length > 0) write(state, state.user, { type: "received", ids });
 }
 
@@ -38,11 +39,11 @@ export async function tellReceived(state, database, fromMs, toMs) {
  * @param {Pick<Database, "entry" | "goneIds">} database
  */
 export async function compareReceived(state, database) {
-    const { receivedElsewhere, lostMs = [] } = state.self;
+    const { receivedElsewhere, receivedChanges = [], lostMs = [] } = state.self;
     // What this step has opened is not saved yet.
     if (!receivedElsewhere || state.held.size > 0 || state.updates.some(({ type }) => type === "message")) return;
-    const gone = await database.goneIds();
-    const found = await Promise.all(receivedElsewhere.map((id) => gone.has(id) || database.entry(id)));
+    const known = new Set([...(await database.goneIds()).keys(), ...receivedChanges.map(({ id }) => id)]);
+    const found = await Promise.all(receivedElsewhere.map((id) => known.has(id) || database.entry(id)));
     const notice = found.every(Boolean) ? {} : { isRestoreNew: true, lostSinceMs: lostMs[0] };
     state.changeSelf({ ...notice, receivedElsewhere: undefined });
 }

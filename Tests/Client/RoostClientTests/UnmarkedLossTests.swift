@@ -131,6 +131,18 @@ import Testing
         #expect(test.events.count == 1)
     }
 
+    @Test func `the first format of received changes is read`() throws {
+        struct Change: Codable {
+            let id: Data
+            let atMs: Int64
+        }
+        let test: TestHistory = try TestHistory()
+        let path: URL = URL(filePath: #filePath).appending(path: "../../../released/records/received-changes")
+        let sample: [Change] = try JSONDecoder().decode([Change].self, from: Data(contentsOf: path.standardized))
+        try test.run { try $0.setValue(sample, named: "receivedChanges") }
+        #expect(try test.run { try ReceivedElsewhere($0).changes(within: 1000...2000) } == [sample[1].id])
+    }
+
     @Test func `the first format of awaited devices is read`() throws {
         struct Entry: Codable {
             let device: String

@@ -9,6 +9,9 @@ from .test_devices import meet, restore, save, write
 from .test_missed import sign_up
 from .test_other_devices import log_in
 
+EDIT = "/edit Lost"
+NOTICE = "may be missing"
+
 
 def test_a_device_of_which_the_sender_never_heard_gets_the_message(service):
     ada, bob = sign_up(service, "ada"), sign_up(service, "bob")
@@ -58,9 +61,7 @@ def test_the_other_device_gets_it_if_that_one_is_removed(service):
     assert "Lost" in str(laptop.history("ada"))
 
 
-@pytest.mark.needs("chromium")
-@pytest.mark.parametrize("away", ["terminal", "page"])
-def test_a_device_is_told_of_a_message_that_only_the_other_one_has(service, away):
+def meet_mira(service):
     ada, page = sign_up(service, "ada"), Browser(service, "mira")
     page.open()
     page.sign_up()
@@ -70,15 +71,22 @@ def test_a_device_is_told_of_a_message_that_only_the_other_one_has(service, away
     ada.write("mira", "Hello")
     for device in page, phone:
         device.has("ada", "Hello")
+    return ada, page, phone
+
+
+@pytest.mark.needs("chromium")
+@pytest.mark.parametrize("away, lost", [("terminal", "Lost"), ("page", "Lost"), ("terminal", EDIT), ("page", EDIT)])
+def test_a_device_is_told_of_a_message_that_only_the_other_one_has(service, away, lost):
+    ada, page, phone = meet_mira(service)
     absent, present = (phone, page) if away == "terminal" else (page, phone)
     absent.leave()
     save(service)
-    ada.write("mira", "Lost")
+    ada.write("mira", lost)
     present.has("ada", "Lost")
     ada.leave()
     restore(service)
     if away == "terminal":
-        Terminal(service, "mira-phone").see("may be missing")
+        Terminal(service, "mira-phone").see(NOTICE)
     else:
         page.open()
-        page.see("body", "may be missing")
+        page.see("body", NOTICE)

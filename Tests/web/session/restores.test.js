@@ -3,9 +3,11 @@
 import { keepCopy } from "../../../Sources/Web/device/copies.js";
 import { State } from "../../../Sources/Web/device/state.js";
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
+import { readContent } from "../../../Sources/Web/encryption/content.js";
 import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
+import { tellReceived } from "../../../Sources/Web/session/received-elsewhere.js";
 import { followRestore, markOrphans } from "../../../Sources/Web/session/restores.js";
 import { same, test } from "../suite.js";
 import { load } from "../vectors.js";
@@ -90,14 +92,24 @@ test("restores: the notice appears when a device is gone that has not connected 
 test("restores: the notice appears when only another own device has got a message", async () => {
     const [id] = await load("../released/records/received-elsewhere");
     const notices = [];
-    for (const [entry, gone] of [[{}, []], [undefined, [[id, true]]], [undefined, []]]) {
+    for (const place of ["entry", "gone", "change", "none"]) {
         const state = await newState();
         state.changeSelf({ lostMs: [1000, 2000], receivedElsewhere: [id] });
-        const goneIds = async () => new Map(/** @type {any} */ (gone));
-        await markOrphans(state, { ...history([]), entry: async () => entry, goneIds }, []);
+        if (place === "change") state.changeSelf({ receivedChanges: [{ id, atMs: 3000 }] });
+        const goneIds = async () => new Map(place === "gone" ? [[id, true]] : []);
+        await markOrphans(state, { ...history([]), entry: async () => place === "entry", goneIds }, []);
         notices.push([!!state.self.isRestoreNew, !!state.self.receivedElsewhere]);
     }
-    same(notices, [[false, false], [false, false], [true, false]]);
+    same(notices, [[false, false], [false, false], [false, false], [true, false]]);
+});
+
+test("restores: a device names the changes of the lost time to the others", async () => {
+    const state = await newState();
+    list(state, "alice", 1n, 7n);
+    const receivedChanges = await load("../released/records/received-changes");
+    state.changeSelf({ receivedChanges });
+    await tellReceived(state, history([]), 1000, 2000);
+    same(state.drafts.all.map(({ json }) => readContent(json).ids.map(toBase64)), [[receivedChanges[1].id]]);
 });
 
 test("restores: a change of the lost time without a seed causes a line", async () => {

@@ -14,6 +14,7 @@ extension History {
             return try Resends(self).receiveCopy(hash, arrival)
         }
         try confirmOpened(hash, in: arrival.conversation)
+        try ReceivedElsewhere(self).note(content, hash, arrival)
         var placeholder = try placeholder(for: hash, arrival)
         let rule: WriterRule = WriterRule(self)
         let isBarred: Bool = try rule.bars(content, by: arrival.author, in: arrival.conversation, at: arrival.time)

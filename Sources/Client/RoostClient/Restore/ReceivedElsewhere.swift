@@ -6,7 +6,15 @@ import RoostEncryption
 /// Messages of a lost time that only another device of this account has got. Their author's device may be gone, and
 /// then sends nothing again.
 package struct ReceivedElsewhere {
+    /// A change has no row in the history.
+    private struct Change: Codable {
+        let id: Data
+        let atMs: Int64
+    }
+
     private static let name: String = "receivedElsewhere"
+    private static let changesName: String = "receivedChanges"
+    private static let changesMax: Int = 50
 
     private let history: History
 
@@ -14,7 +22,24 @@ package struct ReceivedElsewhere {
 
     private var ids: [Data] { get throws { try history.value([Data].self, named: ReceivedElsewhere.name) ?? [] } }
 
-    /// Names the latest lasting message of each sending device in each conversation to the other devices.
+    private var changes: [Change] {
+        get throws { try history.value([Change].self, named: ReceivedElsewhere.changesName) ?? [] }
+    }
+
+    package func changes(within time: ClosedRange<Int64>) throws -> [Data] {
+        try changes.filter { time.contains($0.atMs) }.map(\.id)
+    }
+
+    /// Remembers another person's edit, deletion or erasure.
+    func note(_ content: Content, _ id: MessageID, _ arrival: Arrival) throws {
+        guard arrival.author != history.user, content.changeTimeMilliseconds != nil || content.body == .erased else {
+            return
+        }
+        let all: [Change] = try changes + [Change(id: id.data, atMs: arrival.time)]
+        try history.setValue(Array(all.suffix(ReceivedElsewhere.changesMax)), named: ReceivedElsewhere.changesName)
+    }
+
+    /// Names the changes to the other devices, and the latest lasting message of each sending device in each chat.
     func tell(of time: ClosedRange<Int64>, _ machine: DeviceMachine?) throws {
         guard machine?.otherDevices.isEmpty == false else { return }
         let sql: String = """
@@ -22,7 +47,8 @@ package struct ReceivedElsewhere {
             AND (text IS NOT NULL OR file IS NOT NULL) GROUP BY stream, author, sentOn ORDER BY latest DESC LIMIT ?
             """
         let rows: [Row] = try history.rows(sql, [history.user, time.lowerBound, time.upperBound, Content.listMax])
-        let ids: [MessageID] = rows.compactMap { MessageID(column: $0["hash"]) }
+        let named: [Data?] = try changes(within: time) + rows.map { $0["hash"] }
+        let ids: [MessageID] = named.prefix(Content.listMax).compactMap { MessageID(column: $0) }
         if !ids.isEmpty { try history.write(.received(ids), to: history.user) }
     }
 
