@@ -7,16 +7,13 @@ import { day, groupOf, second } from "./state.js";
 /** @typedef {import("./state.js").State} State */
 
 export const copyLifetimeMs = 14 * day;
-const copiesMax = 2000;
+export const copiesMax = 2000;
 
 /** @param {State} state @param {Omit<import("./state.js").Copy, "atMs">} copy */
 export function keepCopy(state, copy) {
     state.copies.set(copy.id, { ...copy, atMs: state.nowMs });
     for (const { id } of state.copies.all.slice(0, -copiesMax)) if (!state.drafts.get(id)) state.copies.delete(id);
 }
-
-/** @param {State} state @returns {number} Later copies may have pushed out those from before this time. */
-export const droppedBeforeMs = ({ copies }) => (copies.size < copiesMax ? -Infinity : copies.all[0].atMs);
 
 /**
  * Those to whom a message was written, and who are no longer in its group.

@@ -225,8 +225,9 @@ export async function apply(state, { place, device, kind, to }, content, message
         state.changeSelf({ awaitedDevices });
     }
     if (["edit", "deletion", "erasure"].includes(content.type) && writer.user !== state.user) {
-        const all = [...state.self.receivedChanges ?? [], { id: message, atMs: place.atMs }];
-        state.changeSelf({ receivedChanges: all.slice(-50) });
+        const others = state.self.receivedChanges?.filter(({ id }) => id !== message) ?? [];
+        const edited = content.type === "edit" ? toBase64(content.about) : undefined;
+        state.changeSelf({ receivedChanges: [...others, { id: message, atMs: place.atMs, edited }].slice(-50) });
     }
     if (content.type === "received" && isOwn && (state.self.lostMs?.[1] ?? -1) >= linkedAtMs(state)) {
         const named = [...state.self.receivedElsewhere ?? [], ...content.ids.map(toBase64)];

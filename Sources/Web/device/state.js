@@ -135,7 +135,7 @@ export const inParts = (items, size) =>
  * @property {number} [lostSinceMs] The start of that loss.
  * @property {number[][]} [doubtedMs] The times that restores may have lost.
  * @property {{ device: string, sinceMs: number, untilMs: number }[]} [awaitedDevices] Silent since this lost time.
- * @property {{ id: string, atMs: number }[]} [receivedChanges] Other people's. They have no entry in the history.
+ * @property {{ id: string, atMs: number, edited?: string }[]} [receivedChanges] They have no entry in the history.
  * @property {string[]} [receivedElsewhere] Messages that its other devices got in a lost time.
  * @property {boolean} [owesReturn] Its other devices await it after a restore.
  * @property {string} [orphansMarkedFor]

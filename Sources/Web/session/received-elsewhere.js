@@ -21,12 +21,15 @@ export async function tellReceived(state, database, fromMs, toMs) {
     if (!state.isListed || state.readers(state.user).length === 0) return;
     /** @type {Map<string, { id: string, atMs: number }>} */
     const latest = new Map();
+    const recent = state.self.receivedChanges?.filter(({ atMs }) => fromMs <= atMs && atMs <= toMs) ?? [];
+    // The copy of an edit ends with its message.
+    const changes = recent.filter(({ edited }) => !edited);
     for await (const { type, chat, author, origin, message, atMs, lifetimeS } of database.everyEntry()) {
         if (type !== "text" || !message || lifetimeS || author === state.user || atMs > toMs) continue;
+        changes.push(...recent.filter(({ edited }) => edited === message));
         const key = `${chat} ${author} ${origin?.[0]}`;
         if (atMs >= (latest.get(key)?.atMs ?? fromMs)) latest.set(key, { id: message, atMs });
     }
-    const changes = state.self.receivedChanges?.filter(({ atMs }) => fromMs <= atMs && atMs <= toMs) ?? [];
     const ids = [...changes, ...[...latest.values()].sort((a, b) => b.atMs - a.atMs)].slice(0, listMax)
         .map(({ id }) => fromBase64(id));
     if (ids.length > 0) write(state, state.user, { type: "received", ids });

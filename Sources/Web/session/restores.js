@@ -1,5 +1,5 @@
 import { tellBlocks } from "../device/blocks.js";
-import { copyLifetimeMs, droppedBeforeMs, formerMembers } from "../device/copies.js";
+import { copiesMax, copyLifetimeMs, formerMembers } from "../device/copies.js";
 import { hasHadSeveralDevices, write } from "../device/drafts.js";
 import { endSessions } from "../device/own-keys.js";
 import { linkedAtMs } from "../device/repair.js";
@@ -185,7 +185,8 @@ async function readHistory(database, user) {
 function choose(state, past, sinceMs) {
     /** @type {Chosen[]} */
     const copies = [];
-    let hasLost = droppedBeforeMs(state) + state.self.clockMs >= sinceMs;
+    // Later copies may have pushed out those of the lost time.
+    let hasLost = state.copies.size >= copiesMax && state.copies.all[0].atMs + state.self.clockMs >= sinceMs;
     // A change has no tick. It has arrived if a later message has.
     const reached = new Set();
     for (const copy of state.copies.all.reverse()) {

@@ -19,7 +19,7 @@ const format = (options) => {
 };
 export const clock = format({ timeStyle: "short" });
 const weekday = format({ weekday: "long" });
-const date = format({ day: "numeric", month: "short" });
+export const date = format({ day: "numeric", month: "short" });
 const shortDate = format({ dateStyle: "short" });
 export const fullDate = format({ day: "numeric", month: "long", year: "numeric" });
 
@@ -27,7 +27,7 @@ export const fullDate = format({ day: "numeric", month: "long", year: "numeric" 
 export const dayOf = (ms) => new Date(inRange(ms)).setHours(0, 0, 0, 0);
 
 /** @param {number} ms @param {number} nowMs */
-const daysAgo = (ms, nowMs) => Math.round((dayOf(nowMs) - dayOf(ms)) / day);
+export const daysAgo = (ms, nowMs) => Math.round((dayOf(nowMs) - dayOf(ms)) / day);
 
 /**
  * The heading of a day in a conversation.
@@ -53,14 +53,6 @@ export function listTime(ms, nowMs) {
     if (days === 1) return t("Yesterday");
     if (days > 1 && days < 7) return weekday(ms);
     return new Date(ms).getFullYear() === new Date(nowMs).getFullYear() ? date(ms) : shortDate(ms);
-}
-
-/** @param {number} ms @param {number} nowMs */
-export function lastSeen(ms, nowMs) {
-    const days = daysAgo(ms, nowMs);
-    if (days <= 0) return t("last seen at {time}", { time: clock(ms) });
-    if (days === 1) return t("last seen yesterday at {time}", { time: clock(ms) });
-    return t("last seen on {date}", { date: date(ms) });
 }
 
 /** @param {import("../history/body.js").NamedFile} file */

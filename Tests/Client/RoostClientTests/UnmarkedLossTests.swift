@@ -135,6 +135,7 @@ import Testing
         struct Change: Codable {
             let id: Data
             let atMs: Int64
+            let edited: Data?
         }
         let test: TestHistory = try TestHistory()
         let path: URL = URL(filePath: #filePath).appending(path: "../../../released/records/received-changes")

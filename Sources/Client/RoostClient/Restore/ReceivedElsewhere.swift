@@ -10,6 +10,7 @@ package struct ReceivedElsewhere {
     private struct Change: Codable {
         let id: Data
         let atMs: Int64
+        var edited: Data?
     }
 
     private static let name: String = "receivedElsewhere"
@@ -26,8 +27,12 @@ package struct ReceivedElsewhere {
         get throws { try history.value([Change].self, named: ReceivedElsewhere.changesName) ?? [] }
     }
 
+    /// The copy of an edit ends with its message, so only those of lasting messages count.
     package func changes(within time: ClosedRange<Int64>) throws -> [Data] {
-        try changes.filter { time.contains($0.atMs) }.map(\.id)
+        let lasting: String = "SELECT 1 FROM message WHERE hash = ? AND text IS NOT NULL AND lifetime = 0"
+        return try changes.filter { change in
+            try time.contains(change.atMs) && change.edited.map { try !history.rows(lasting, [$0]).isEmpty } != false
+        }.map(\.id)
     }
 
     /// Remembers another person's edit, deletion or erasure.
@@ -35,7 +40,9 @@ package struct ReceivedElsewhere {
         guard arrival.author != history.user, content.changeTimeMilliseconds != nil || content.body == .erased else {
             return
         }
-        let all: [Change] = try changes + [Change(id: id.data, atMs: arrival.time)]
+        var change: Change = Change(id: id.data, atMs: arrival.time)
+        if case .edit(let target, _) = content { change.edited = target.data }
+        let all: [Change] = try changes + [change]
         try history.setValue(Array(all.suffix(ReceivedElsewhere.changesMax)), named: ReceivedElsewhere.changesName)
     }
 

@@ -498,6 +498,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/typing/search.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/wording/last-seen.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/wording/names.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/wording/reasons.js"

@@ -60,7 +60,10 @@ export class HistoryWindow {
 
     /** Adds a page at the top, unless it moves or grows already. Returns whether it has. */
     async addOlder() {
-        return this.hasOlder && this.#reads.size === 0 && this.#read(this.#older(this.#from), (older) => {
+        const from = this.#from;
+        return this.hasOlder && this.#reads.size === 0 && this.#read(this.#older(from), (older) => {
+            // A full window may have dropped that end meanwhile.
+            if (from !== this.#from) return;
             this.#from = startOf(older);
             this.#keep([...older, ...this.entries], "oldest");
         });
@@ -68,10 +71,11 @@ export class HistoryWindow {
 
     /** The same at the bottom. */
     async addNewer() {
-        return this.hasNewer && this.#reads.size === 0 && this.#read(this.#newer(this.#upTo), (newer) => {
-            const added = newer.filter(({ key }) => key > this.#upTo);
+        const upTo = this.#upTo;
+        return this.hasNewer && this.#reads.size === 0 && this.#read(this.#newer(upTo), (newer) => {
+            if (upTo !== this.#upTo) return;
             this.#upTo = endOf(newer);
-            this.#keep([...this.entries, ...added], "newest");
+            this.#keep([...this.entries, ...newer.filter(({ key }) => key > upTo)], "newest");
         });
     }
 

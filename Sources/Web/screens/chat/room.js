@@ -1,7 +1,8 @@
 import { egg, fill, follow, icon, make, refill, tool } from "../../elements/make.js";
 import { isolate, number, t, tCount } from "../../languages/text.js";
+import { lastSeen } from "../../wording/last-seen.js";
 import { pathTo, route } from "../../wording/route.js";
-import { lastSeen, list, span } from "../../wording/words.js";
+import { list, span } from "../../wording/words.js";
 import { callButtons } from "../calls/calls.js";
 import { agreeToErase } from "../details/chat-removal.js";
 import { compareSafetyNumber, drawHold, drawNewHolder, holdOf, newHolderIn } from "../details/safety.js";
@@ -94,7 +95,11 @@ export class Room extends Pane {
             this.composer?.attach([...event.dataTransfer.files]);
         });
         // A keyboard or a growing composer must not cover the latest message.
-        new ResizeObserver(() => this.#jump.hidden && this.#follow(false)).observe(this.#log);
+        let wasShown = false;
+        new ResizeObserver(() => {
+            if (this.#jump.hidden) this.#follow(wasShown && this.#isWatched);
+            wasShown = this.#log.clientHeight > 0;
+        }).observe(this.#log);
         this.listen(this.#jump, "click", () => this.#toLatest("smooth"));
         this.listen(document, "visibilitychange", () => this.#look());
         this.listen(home, "online", () => {
@@ -203,7 +208,10 @@ export class Room extends Pane {
         this.draw();
         for (const { key } of added) this.#messages.querySelector(`[data-key="${key}"]`)?.classList.add("fresh");
         const fromOthers = added.filter(({ author, type }) => author !== this.home.user && type !== "event");
-        if (!this.#isAtEnd) this.#missed += fromOthers.length;
+        // An upload can end at any time, and must not skip unread messages.
+        const isOwn = added.some(({ id }) => id !== undefined) && !this.home.chats.get(this.name)?.unread;
+        if (isOwn) void this.#toLatest();
+        else if (!this.#isAtEnd) this.#missed += fromOthers.length;
         this.#say(fromOthers);
         this.#scrolled();
     }
@@ -364,8 +372,9 @@ export class Room extends Pane {
     #look() {
         if (this.isGone || !this.#isLoaded || !this.#isWatched) return;
         const edge = this.#log.getBoundingClientRect().bottom;
-        const lowest = this.#drawn.reverse().find((message) => message.getBoundingClientRect().top < edge);
-        const upTo = this.#isAtEnd ? (this.#entries.at(-1)?.key ?? 0) : Number(lowest?.dataset.key ?? 0);
+        const drawn = this.#drawn.reverse();
+        const lowest = drawn.find((message) => message.getBoundingClientRect().top < edge);
+        const upTo = Number((this.#isAtEnd && lowest === drawn[0] ? this.#entries.at(-1) : lowest?.dataset)?.key ?? 0);
         const { stored = {}, seen = {}, unread = 0 } = this.home.chats.get(this.name) ?? {};
         const isBehind = unread > 0 || Object.entries(stored).some(([stream, n]) => n > (seen[stream] ?? 0));
         const state = `${upTo} ${Object.values(stored).join()}`;

@@ -4,7 +4,8 @@ import { action, choice, person, section, selection } from "../../elements/parts
 import { isolate, t, tCount } from "../../languages/text.js";
 import { readNames } from "../../typing/people.js";
 import { go, pathTo } from "../../wording/route.js";
-import { lastSeen, lifetimes, span } from "../../wording/words.js";
+import { lastSeen } from "../../wording/last-seen.js";
+import { lifetimes, span } from "../../wording/words.js";
 import { barrierSentence } from "../chat/barrier.js";
 import { makePoll } from "../chat/polls.js";
 import { richText } from "../chat/rich-text.js";
