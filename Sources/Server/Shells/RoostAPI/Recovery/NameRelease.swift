@@ -67,11 +67,13 @@ package struct NameRelease: Sendable {
     }
 
     /// The check between the read and the swap keeps a second, slower release away from the next holder's data.
-    private func write(_ value: [UInt8], to address: Address) async throws(Denial) {
+    /// The release of another name can change this one's lists meanwhile, so a refused swap begins again.
+    private func write(_ value: [UInt8], to address: Address, attempts: Int = 8) async throws(Denial) {
         let old: [UInt8] = try await access.registers.perform(.read(address)).value()
         guard old != value else { return }
         try await check()
         let answer = await access.registers.carryOut(.change(address, .replace(old, with: value)))
+        if case .refused = answer, attempts > 1 { return try await write(value, to: address, attempts: attempts - 1) }
         _ = try answer.value { _ in .changedMeanwhile }
     }
 }

@@ -57,6 +57,12 @@ struct LostNameTests {
         #expect(try await [knowsSomebody(alice), knowsSomebody(bob)] == [false, false])
     }
 
+    @Test func `a release goes on when that of a contact changes its lists meanwhile`() async throws {
+        registers.overtake(Address(bob).part(People.part), with: People().encode())
+        try await release()
+        #expect(try await AccountAccess(registers: registers).account(named: bob) == nil)
+    }
+
     @Test func `a name is given back only with the time that tells its senders`() async throws {
         var admission = Admission(
             registers: registers, passwords: QuickPasswords(), limits: RequestLimits(RequestRates()))
