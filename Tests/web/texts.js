@@ -9,7 +9,7 @@ const ts = createRequire("/usr/share/nodejs/")("/usr/share/nodejs/typescript");
 /** A word with a capital, a sentence, or words around a value. Class names and keys have none of these. */
 const prose = /^[A-Z][a-z]+$|(^|\s)(A|I|[A-Z][a-z]+)[,:]? [a-z{]|[a-z}] [a-z]+[.?]$|[a-z]…/;
 const neverTranslated =
-    /^(Roost( \{\}\.txt)?|Bearer \{\}|Adobe|Browser|Firefox|Edge|Opera|Chrome|Safari|Android|Windows|Mac|Linux)$/;
+    /^(Roost( \{\})?|Bearer \{\}|Adobe|Browser|Firefox|Edge|Opera|Chrome|Safari|Android|Windows|Mac|Linux)$/;
 /** Calls whose texts are for developers, or are compared. */
 const technicalCall = /^(console\.\w+|\w*Error|DOMException|Refused|Refusal|super)$|\.(includes|startsWith|get)$/;
 /** Stands above a statement or a property whose English is meant. */

@@ -2,7 +2,6 @@ import { t } from "../languages/text.js";
 import { explain } from "../wording/words.js";
 import { addLayer } from "./layers.js";
 import { instead, make, tool } from "./make.js";
-import { field } from "./parts.js";
 
 /** How long a notice of what has worked stays. */
 const toastMs = 4000;
@@ -90,25 +89,6 @@ export function openForm({ title, content, deed, save, other, isBad }) {
     const dialog = openDialog(title,
         make("form", { submit }, content, problem, make("div", { class: "btns" }, other, button)));
     dialog.querySelector("input")?.focus();
-}
-
-/**
- * Some fields to fill in.
- *
- * @param {object} form
- * @param {string} form.title
- * @param {{ label: string, value?: string, type?: string }[]} form.fields
- * @param {string} form.hint
- * @param {string} form.deed
- * @param {(values: string[]) => Promise<unknown>} form.save
- */
-export function fillIn({ title, fields, hint, deed, save }) {
-    const inputs = fields.map(({ label, ...attributes }, i) => make("input", { id: `field-${i}`, ...attributes }));
-    openForm({
-        title, deed,
-        content: [...fields.map(({ label }, i) => field(label, inputs[i])), make("p", { class: "hint" }, hint)],
-        save: () => save(inputs.map(({ value }) => value.trim())),
-    });
 }
 
 /**

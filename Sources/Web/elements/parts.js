@@ -39,7 +39,7 @@ export const section = (title, rows, hint) =>
  *
  * @param {string} text
  */
-const idOf = (text) => `row-${text.replaceAll(" ", "-")}`;
+export const idOf = (text) => `row-${text.replaceAll(" ", "-")}`;
 
 /**
  * A row that does something.
@@ -73,25 +73,6 @@ export function choice({ text, isOn, change, symbol, hint }) {
     });
     return make("label", { class: "row" }, symbol && icon(symbol),
         make("span", { class: "grow" }, text, hint && make("span", { class: "hint" }, hint)), input);
-}
-
-/**
- * A row with one of several values.
- *
- * @template {string | number} T
- * @param {object} row
- * @param {string} row.text
- * @param {T} row.value
- * @param {{ value: T, text: string }[]} row.options
- * @param {(value: T) => void} row.change
- * @param {string} [row.symbol]
- */
-export function selection({ text, value, options, change, symbol }) {
-    const choices = options.map((option) =>
-        make("option", { value: option.value, selected: option.value === value }, option.text));
-    const select = make("select", { id: idOf(text) }, choices);
-    select.addEventListener("change", () => change(options[select.selectedIndex].value));
-    return make("label", { class: "row" }, symbol && icon(symbol), make("span", { class: "grow" }, text), select);
 }
 
 /**

@@ -136,7 +136,11 @@ const types = {
     "file answer": { id: hash, "gone?": boolean },
     verified: { people: list({ user: name, identity: hash }, 200) },
     "lost identities": { people: list({ user: name, identity: hash }, 200) },
-    history: { id: hash, key: hash, size },
+    history: { id: hash, key: hash, size, "transfer?": id },
+    transfer: { id, "head?": hash, "key?": hash, "size?": size },
+    "transfer report": { id, messages: size, files: size, "state?": string(16) },
+    "wanted files": { files: list({ id: hash, "proof?": hash }, 200) },
+    "supplied files": { ids: values(hash, 200) },
     "latest request": { beforeMs: long },
     "latest answer": { id },
     "second turn": { restoredAtMs: long, messages: list({ id, sentAtMs: long, "delivered?": boolean }, 200) },
@@ -151,6 +155,7 @@ const controls = [
     "latest request", "latest answer",
     "answer", "group keys", "file request", "file answer", "verified", "history", "lifetimes", "resend", "resent",
     "call", "lost identities", "second turn", "blocks", "received",
+    "transfer", "transfer report", "wanted files", "supplied files",
 ];
 
 /** @param {string} type */

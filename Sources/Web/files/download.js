@@ -2,7 +2,7 @@ import { Refusal } from "../api/api.js";
 import { toBase64Url } from "../encryption/bytes.js";
 import { blobSource, hasId, openFile, storedLength } from "../encryption/file.js";
 import { Refused } from "../encryption/refused.js";
-import { keepFile, keptFile } from "./file-cache.js";
+import { keepFile } from "./file-cache.js";
 import { safeType } from "./kinds.js";
 
 /** Each owner of a file may have a wrong copy. */
@@ -14,10 +14,10 @@ const wrongCopiesMax = 3;
  *
  * @param {import("../api/api.js").Api} api
  * @param {import("../history/body.js").NamedFile} file
+ * @param {Blob} [kept] This device's copy, checked against the id.
  * @returns {Promise<Blob>}
  */
-export async function downloadFile(api, file) {
-    const kept = await keptFile(file.id);
+export async function downloadFile(api, file, kept) {
     const length = storedLength(file.size);
     for (let attempt = 1; ; attempt++) {
         const stored = kept ?? await fetchStored(api, file.id, length);
@@ -48,6 +48,10 @@ export async function fetchStored(api, id, length, options) {
     const retryAfterMs = 1000 * Number(response.headers.get("Retry-After")) || 0;
     throw new Refusal(error?.code ?? "UNAVAILABLE", error?.text ?? "no answer", { retryAfterMs });
 }
+
+/** @param {import("../api/api.js").Api} api @param {Uint8Array} id @returns {Promise<boolean>} */
+export const isStored = (api, id) => fetchStored(api, id, 1, { headers: { Range: "bytes=0-0" } }).then(() => true,
+    (error) => (error.code === "MEDIA_GONE" ? false : Promise.reject(error)));
 
 /**
  * Small pictures are loaded without a question, and only their sender says that they are small.

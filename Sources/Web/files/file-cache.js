@@ -1,12 +1,12 @@
 import { toBase64Url } from "../encryption/bytes.js";
+import { preferences } from "../history/local-store.js";
 
-// Copies of files, so that photos open without a network, and after the server has deleted them. They stay encrypted:
+// Copies of files, so that they open without a network, and after the server has deleted them. They stay encrypted:
 // when a message is deleted, its copy can no longer be read.
 
 const cacheName = "files";
-const fileBytesMax = 16_000_000;
 /** Beyond this part of the browser's quota nothing is added: messages need the room. */
-const quotaPartMax = 0.5;
+const quotaPartMax = 0.8;
 
 /** @param {Uint8Array} id */
 const pathOf = (id) => `/v1/media/${toBase64Url(id)}`;
@@ -15,15 +15,25 @@ const pathOf = (id) => `/v1/media/${toBase64Url(id)}`;
 export const keptFile = (id) =>
     globalThis.caches?.match(pathOf(id), { cacheName }).then((kept) => kept?.blob()).catch(() => undefined);
 
-/** @param {Uint8Array} id @param {Blob} stored Already checked against the id. */
+/** @returns {Promise<{ used: number, budget: number }>} The bytes of all that Roost has in this browser. */
+export async function room() {
+    const [{ usage = 0, quota = 0 }, chosen] = await Promise.all(
+        [navigator.storage.estimate(), preferences.get("budget")]);
+    return { used: usage, budget: Math.min(chosen || Infinity, quota * quotaPartMax) };
+}
+
+/** @param {Uint8Array} id @param {Blob} stored Already checked against the id. @returns {Promise<boolean>} */
 export async function keepFile(id, stored) {
     try {
-        const { usage = 0, quota = 0 } = await navigator.storage.estimate();
-        if (stored.size > fileBytesMax || usage > quota * quotaPartMax) return;
+        const { used, budget } = await room();
+        if (used + stored.size > budget) return false;
         await (await caches.open(cacheName)).put(pathOf(id), new Response(stored));
+        return true;
     } catch {
-        // Without a copy, the file is loaded again.
+        return false;
     }
 }
 
-export const forgetFiles = () => caches.delete(cacheName).catch(() => false);
+/** @param {Uint8Array} id */
+export const forgetFile = (id) =>
+    globalThis.caches?.open(cacheName).then((cache) => cache.delete(pathOf(id))).catch(() => false);

@@ -6,6 +6,7 @@ import { systemRandomness } from "../encryption/randomness.js";
 // Uploads with TUS 1.0.0: see "Media" on the page of the client protocol.
 
 const version = { "Tus-Resumable": "1.0.0" };
+const bytesType = { "Content-Type": "application/offset+octet-stream" };
 /** Each request carries this much, so a lost connection costs little. */
 const requestBytes = 1024 * 1024;
 const attemptsMax = 4;
@@ -14,6 +15,9 @@ const passing = ["OFFLINE", "UNAVAILABLE", "OVERLOADED", "RATE_LIMITED", "WRONG_
 
 /** @param {unknown} error */
 export const isPassing = (error) => error instanceof Refusal && passing.includes(error.code);
+
+/** @param {number} [lifetimeS] A message waits for at most its lifetime, and is then shown for as long. */
+export const daysFor = (lifetimeS) => lifetimeS && Math.floor((2 * lifetimeS) / 86_400) + 1;
 
 /** @typedef {{ id: Uint8Array, key: Uint8Array, path: string }} Begun What is needed to continue an upload. */
 
@@ -25,13 +29,12 @@ export const isPassing = (error) => error instanceof Refusal && passing.includes
  * @param {object} options
  * @param {(part: number) => void} [options.progress] Gets the uploaded part, from 0 to 1.
  * @param {AbortSignal} [options.signal]
- * @param {Uint8Array} [options.key] The key of an earlier upload of the same file, which then gets the same id.
  * @param {number} [options.lifetimeS] Of the file's message, if that disappears.
  * @param {Begun} [options.begun]
  * @param {(begun: Begun) => Promise<unknown>} [options.keep]
  * @returns {Promise<{ id: Uint8Array, key: Uint8Array, size: number }>}
  */
-export async function uploadFile(api, file, { progress, signal, key: oldKey, lifetimeS, begun, keep } = {}) {
+export async function uploadFile(api, file, { progress, signal, lifetimeS, begun, keep } = {}) {
     const source = blobSource(file);
     const length = storedLength(file.size);
     let offset = begun && await offsetOf(api, begun.path, signal).catch((error) => {
@@ -40,44 +43,46 @@ export async function uploadFile(api, file, { progress, signal, key: oldKey, lif
         return undefined;
     });
     if (!begun || offset === undefined) {
-        begun = await begin(api, source, signal, lifetimeS, oldKey);
+        const key = systemRandomness.bytes(32);
+        const id = await fileId(sealFile(key, source));
+        begun = { id, key, path: await begin(api, id, length, daysFor(lifetimeS), signal) };
         offset = 0;
         await keep?.(begun);
     }
     const { id, key, path } = begun;
-    for (let attempt = 1; offset < length; attempt++) {
-        try {
-            for await (const part of parts(sealFile(key, source), offset)) {
-                await send(api, "PATCH", path, signal, {
-                    "Upload-Offset": `${offset}`, "Content-Type": "application/offset+octet-stream",
-                }, part);
-                offset += part.length;
-                attempt = 0;
-                progress?.(offset / length);
-            }
-        } catch (error) {
-            if (!isPassing(error) || attempt >= attemptsMax) throw error;
-            await new Promise((resolve) => setTimeout(resolve, 500 * 2 ** attempt));
-            offset = await offsetOf(api, path, signal);
-        }
-    }
+    await transmit(api, { path, offset, length, read: () => sealFile(key, source) }, signal, progress);
     return { id, key, size: file.size };
 }
 
 /**
- * Uploads a few bytes without encryption, for one day.
+ * Uploads bytes as they are, in requests that a proxy accepts.
+ *
+ * @param {import("../api/api.js").Api} api
+ * @param {Uint8Array} id
+ * @param {Blob} stored
+ * @param {number} [days] Without it, for as long as the nodes keep any file.
+ * @returns {Promise<void>}
+ */
+export async function uploadStored(api, id, stored, days) {
+    const { size: length, read } = blobSource(stored);
+    if (length <= requestBytes) return void await begin(api, id, length, days, undefined, await read(0, length));
+    async function* chunks() {
+        for (let at = 0; at < length; at += requestBytes) yield read(at, at + requestBytes);
+    }
+    return transmit(api, { path: await begin(api, id, length, days), offset: 0, length, read: chunks });
+}
+
+/**
+ * Uploads a few bytes without encryption.
  *
  * @param {import("../api/api.js").Api} api
  * @param {Uint8Array} bytes
  * @returns {Promise<string>} Their id.
  */
-export async function uploadPlain(api, bytes) {
-    const id = toBase64Url(await fileId([bytes]));
-    await send(api, "POST", "media", undefined, {
-        "Upload-Length": `${bytes.length}`, "Upload-Metadata": `id ${btoa(id)},days ${btoa("1")}`,
-        "Content-Type": "application/offset+octet-stream",
-    }, bytes);
-    return id;
+export async function uploadPlain(api, bytes, days = 1) {
+    const id = await fileId([bytes]);
+    await uploadStored(api, id, new Blob([bytes]), days);
+    return toBase64Url(id);
 }
 
 /**
@@ -106,17 +111,43 @@ export async function abandonUpload(api, { id, path }) {
 
 /**
  * @param {import("../api/api.js").Api} api
- * @param {import("../encryption/file.js").Source} source
- * @param {AbortSignal | undefined} signal
+ * @param {Uint8Array} id
+ * @param {number} length
+ * @param {number} [days]
+ * @param {AbortSignal} [signal]
+ * @param {Uint8Array} [body] The first bytes.
+ * @returns {Promise<string>} The path of the upload.
  */
-async function begin(api, source, signal, lifetimeS = 0, key = systemRandomness.bytes(32)) {
-    const id = await fileId(sealFile(key, source));
-    // A message waits for at most its lifetime, and is then shown for as long.
-    const days = lifetimeS > 0 ? `,days ${btoa(`${Math.floor((2 * lifetimeS) / 86_400) + 1}`)}` : "";
+async function begin(api, id, length, days, signal, body) {
     const created = await send(api, "POST", "media", signal, {
-        "Upload-Length": `${storedLength(source.size)}`, "Upload-Metadata": `id ${btoa(toBase64Url(id))}${days}`,
-    });
-    return { id, key, path: (created.headers.get("Location") ?? "").replace(/^.*\/v1\//, "") };
+        "Upload-Length": `${length}`, ...(body && bytesType),
+        "Upload-Metadata": `id ${btoa(toBase64Url(id))}${days ? `,days ${btoa(`${days}`)}` : ""}`,
+    }, body);
+    return (created.headers.get("Location") ?? "").replace(/^.*\/v1\//, "");
+}
+
+/**
+ * @param {import("../api/api.js").Api} api
+ * @param {{ path: string, offset: number, length: number, read: () => AsyncIterable<Uint8Array> }} upload
+ * @param {AbortSignal} [signal]
+ * @param {(part: number) => void} [progress]
+ * @returns {Promise<void>}
+ */
+async function transmit(api, { path, offset, length, read }, signal, progress) {
+    for (let attempt = 1; offset < length; attempt++) {
+        try {
+            for await (const part of parts(read(), offset)) {
+                await send(api, "PATCH", path, signal, { "Upload-Offset": `${offset}`, ...bytesType }, part);
+                offset += part.length;
+                attempt = 0;
+                progress?.(offset / length);
+            }
+        } catch (error) {
+            if (!isPassing(error) || attempt >= attemptsMax) throw error;
+            await new Promise((resolve) => setTimeout(resolve, 500 * 2 ** attempt));
+            offset = await offsetOf(api, path, signal);
+        }
+    }
 }
 
 /**

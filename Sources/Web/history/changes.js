@@ -38,7 +38,6 @@ const restoresMax = 16;
 export class Changes {
     #entries;
     #payloads;
-    #messages;
     #user;
 
     /** @param {IDBTransaction} transaction @param {string} user */
@@ -49,7 +48,8 @@ export class Changes {
         this.store = new Store(transaction, user);
         /** @readonly */
         this.marks = new Marks(this.store, transaction, user);
-        this.#messages = new Messages(this.store, this.marks, transaction, user);
+        /** @readonly */
+        this.messages = new Messages(this.store, this.marks, transaction, user);
         /** @readonly */
         this.own = new OwnMessages(this.store, this.marks, transaction, user);
         this.#user = user;
@@ -60,9 +60,9 @@ export class Changes {
         switch (update.type) {
             case "message":
                 await this.own.written(update.message);
-                return this.#messages.addOnce(update.message);
+                return this.messages.addOnce(update.message);
             case "arrived": return this.store.follow(update.place, update.lostFrom, update.endsGap);
-            case "keepPlace": return this.#messages.keepPlace(update.place, update.about);
+            case "keepPlace": return this.messages.keepPlace(update.place, update.about);
             case "returned": return this.own.returned(update.place);
             case "progress": return this.own.progress(update.id, update.fields);
             case "sent": return this.own.sent(update.id, update.sentAtMs);
@@ -101,19 +101,6 @@ export class Changes {
         if (to !== this.#user && isBarred(chats[0]?.writers, this.#user)) return;
         const told = chats.filter((chat) => chat.lifetimeS > 0 && (tells || chat.isLifetimeLocal));
         for (const content of tellLifetimes(told)) this.store.addTask({ to, content });
-    }
-
-    /**
-     * Asks the author of a file to upload it again, once.
-     *
-     * @param {Uint8Array} id
-     */
-    async askForFile(id) {
-        for (const entry of await result(this.#entries.index("file").getAll(id))) {
-            if (entry.fileState) continue;
-            await this.store.put({ ...entry, fileState: "asked" });
-            this.store.addTask({ to: entry.author, content: { type: "file request", id } });
-        }
     }
 
     /** @param {Entry} entry Its lifetime has ended. */

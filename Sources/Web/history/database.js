@@ -1,10 +1,9 @@
 import { Refusal } from "../api/api.js";
 import { toBase64 } from "../encryption/bytes.js";
-import { matcher } from "../typing/search.js";
 import { Changes } from "./changes.js";
-import { plainText } from "./entry.js";
 import { openDatabase } from "./schema.js";
 import { collect, result, Transactions } from "./transaction.js";
+import { addChore, below } from "./upkeep.js";
 import { goneKey } from "./witness.js";
 
 // The browser's database: the records of the device with its keys, the conversations, and tasks for the leading tab.
@@ -16,8 +15,6 @@ import { goneKey } from "./witness.js";
 const stores = ["records", "entries", "chats", "undo", "tasks", "sources", "payloads"];
 /** @param {any} update */
 const hasLosses = (update) => update.receipt?.expired?.length;
-/** The sent files that are kept to upload them again. The oldest ones go first. */
-const sourceBytesMax = 256 * 1024 * 1024;
 
 /** Work that was on its way when the login ended. Nobody waits for its result any more. */
 export class DatabaseClosed extends Refusal {
@@ -32,8 +29,6 @@ export class DatabaseClosed extends Refusal {
 export class Database {
     #destroyed;
     #database;
-    #user;
-    #device;
     /** Names the time in which this tab leads. */
     #term = "";
     #isClosed = false;
@@ -46,8 +41,10 @@ export class Database {
     constructor(database, { user, device, destroyed }) {
         this.#destroyed = destroyed;
         this.#database = database;
-        this.#user = user;
-        this.#device = device;
+        /** @readonly */
+        this.user = user;
+        /** @readonly */
+        this.device = device;
         // Another tab wants to delete the database.
         database.onversionchange = () => this.close();
     }
@@ -84,12 +81,22 @@ export class Database {
      */
     async claim(term) {
         this.#term = term;
-        await this.#write("records", (records) => records.put({ term }, "leader"));
+        await this.change(async (_, transaction) => {
+            const [records, payloads] = ["records", "payloads"].map((name) => transaction.objectStore(name));
+            // A leader of release 0.7 has changed entries without voiding their sheets, and without chores.
+            if (!(await result(records.get("leader")))?.hasUpkeep) {
+                payloads.delete(below("sheet"));
+                if (await result(transaction.objectStore("entries").getKey(IDBKeyRange.lowerBound(0)))) {
+                    for (const what of ["files", "texts"]) addChore(payloads, ["index", what]);
+                }
+            }
+            records.put({ term, hasUpkeep: true }, "leader");
+        });
     }
 
     /** Whether another tab has claimed the database since this one did. */
     isReplaced() {
-        return this.#read("records", (records) => this.#isReplacedIn(records));
+        return this.read("records", (records) => this.#isReplacedIn(records));
     }
 
     /** @param {IDBObjectStore} records */
@@ -117,7 +124,7 @@ export class Database {
                 else transaction.objectStore("records").delete(key);
                 // Until it is `sent`, a message can move to another number.
                 if (key.startsWith("message ") && record?.content) {
-                    await changes.own.progress(record.id, { origin: [this.#device, record.stream, record.n] });
+                    await changes.own.progress(record.id, { origin: [this.device, record.stream, record.n] });
                 }
             }
         }, records.size > 0 ? "strict" : "relaxed");
@@ -125,9 +132,9 @@ export class Database {
 
     /** @returns {Promise<import("../device/trust.js").Trust | undefined>} */
     async trust() {
-        const [own, trust] = await this.#read("records", (records) =>
+        const [own, trust] = await this.read("records", (records) =>
             Promise.all([result(records.get("own")), result(records.get("trust"))]));
-        return `${own?.device}` === this.#device ? trust : undefined;
+        return `${own?.device}` === this.device ? trust : undefined;
     }
 
     /** After a logout, only who was verified or met, and the lasting messages stay: no timer would end the others. */
@@ -141,7 +148,11 @@ export class Database {
                 else if (isAccepted || metAtMs) records.put({ metAtMs: metAtMs || 1 }, key);
                 else records.delete(key);
             }
-            records.put({ upTo: await changes.own.retire() }, "kept");
+            await changes.own.retire();
+            // The next device has other siblings.
+            for (const kind of ["note", "supply", "out", "in"]) {
+                transaction.objectStore("payloads").delete(below("chore", kind));
+            }
             for (const entry of await result(transaction.objectStore("entries").getAll())) {
                 // What was never sent stays, like a draft.
                 if (entry.lifetimeS && entry.type === "text" && !entry.refused) await changes.expire(entry);
@@ -157,36 +168,20 @@ export class Database {
      */
     times(name, message) {
         const range = IDBKeyRange.bound([name, 0], [name, Infinity]);
-        return this.#read("entries", async (entries) => [
+        return this.read("entries", async (entries) => [
             (await result(entries.index("chat").get(range)))?.atMs,
             (await result(entries.index("chat").openCursor(range, "prev")))?.value.atMs,
             message && (await result(entries.index("message").get(toBase64(message))))?.atMs,
         ]);
     }
 
-    // Files
-
-    async exportHistory() {
-        const { writeHistory } = await import("./transfer.js");
-        return writeHistory(await this.#read("entries", (entries) => result(entries.getAll())), await this.chats());
-    }
-
-    /** @param {Blob} file */
-    async importHistory(file) {
-        const { addHistory, readHistory, takeChats } = await import("./transfer.js");
-        const history = await readHistory(file, this.#user);
-        const kept = await this.#read("records", (records) => result(records.get("kept")));
-        return this.change(async (changes, transaction) => {
-            await addHistory(changes, transaction.objectStore("entries"), history, kept?.upTo);
-            await takeChats(changes, history.chats ?? []);
-        });
-    }
+    // For the backup and the files
 
     /** @returns {AsyncGenerator<Entry>} Oldest first, in short transactions. */
     async *everyEntry() {
         for (let last = 0; last < Infinity;) {
             const range = IDBKeyRange.lowerBound(last, true);
-            const page = await this.#read("entries", (entries) => result(entries.getAll(range, 500)));
+            const page = await this.read("entries", (entries) => result(entries.getAll(range, 500)));
             yield* page;
             last = page.at(-1)?.key ?? Infinity;
         }
@@ -195,50 +190,27 @@ export class Database {
     /** The ids of the messages that were removed here, and whether that was for everyone. */
     async goneIds() {
         const range = IDBKeyRange.bound(goneKey(""), goneKey("~"));
-        const [keys, values] = await this.#read("payloads", (payloads) =>
+        const [keys, values] = await this.read("payloads", (payloads) =>
             Promise.all([result(payloads.getAllKeys(range)), result(payloads.getAll(range))]));
         return new Map(keys.map((key, i) => [`${key}`.slice(goneKey("").length), values[i] !== "here"]));
     }
 
+    hasChores() {
+        return this.read("payloads", (payloads) => result(payloads.getKey(below("chore"))));
+    }
+
     backupState() {
-        return this.#read("records", (records) => result(records.get("backup")));
+        return this.read("records", (records) => result(records.get("backup")));
     }
 
     /** @param {object} state */
     async keepBackupState(state) {
-        await this.#write("records", (records) => records.put(state, "backup"));
+        await this.write("records", (records) => records.put(state, "backup"));
     }
 
     /** @param {Uint8Array} file @returns {Promise<Entry[]>} */
     async entriesWith(file) {
-        return this.#read("entries", (entries) => result(entries.index("file").getAll(file)));
-    }
-
-    /** @param {Uint8Array} file @returns {Promise<Blob | undefined>} */
-    async source(file) {
-        return (await this.#read("sources", (sources) => result(sources.get(file))))?.blob;
-    }
-
-    /**
-     * Keeps a sent file if there is room. Without it the answer to a request is that the file is gone.
-     *
-     * @param {Uint8Array} file
-     * @param {Blob} source
-     */
-    async keepSource(file, source) {
-        try {
-            // A copy: the file on the disk may change.
-            const blob = await new Response(source.stream()).blob();
-            await this.#write("sources", async (store) => {
-                store.put({ file, blob, atMs: Date.now() }, file);
-                let bytes = 0;
-                for (const kept of (await result(store.getAll())).sort((a, b) => b.atMs - a.atMs)) {
-                    if ((bytes += kept.blob.size) > sourceBytesMax) store.delete(kept.file);
-                }
-            });
-        } catch (error) {
-            console.info("A sent file is not kept.", error);
-        }
+        return this.read("entries", (entries) => result(entries.index("file").getAll(file)));
     }
 
     // For the screen
@@ -294,7 +266,7 @@ export class Database {
      * Changes what only this device knows about a conversation.
      *
      * @param {string} name
-     * @param {Partial<Pick<Chat, "draft" | "draftFiles" | "isMuted" | "isPinned" | "isArchived" | "link">>} fields
+     * @param {Partial<Chat>} fields
      */
     keep(name, fields) {
         return this.change(async (changes) => void Object.assign(await changes.store.chat(name), fields));
@@ -318,7 +290,7 @@ export class Database {
      */
     change(act, durability = "relaxed") {
         return this.#transactions.run(async (transaction) => {
-            const changes = new Changes(transaction, this.#user);
+            const changes = new Changes(transaction, this.user);
             await act(changes, transaction);
             return changes.end();
         }, stores, "readwrite", { durability });
@@ -331,8 +303,8 @@ export class Database {
      */
     async removeEnded(nowMs) {
         const range = IDBKeyRange.upperBound(nowMs);
-        const early = await this.#read("payloads", (payloads) => result(payloads.index("endsAtMs").getAllKeys(range)));
-        const ended = await this.#read("entries", (entries) => result(entries.index("endsAtMs").getAll(range)));
+        const early = await this.read("payloads", (payloads) => result(payloads.index("endsAtMs").getAllKeys(range)));
+        const ended = await this.read("entries", (entries) => result(entries.index("endsAtMs").getAll(range)));
         if (ended.length + early.length === 0) return { entries: [], gone: [], chats: [] };
         return this.change(async (changes, transaction) => {
             for (const key of early) await changes.expireRecord(key, nowMs);
@@ -345,7 +317,7 @@ export class Database {
 
     /** @returns {Promise<Chat[]>} */
     async chats() {
-        return this.#read("chats", (chats) => result(chats.getAll()));
+        return this.read("chats", (chats) => result(chats.getAll()));
     }
 
     /**
@@ -360,14 +332,14 @@ export class Database {
         const [from, before] = direction === "prev" ? [0, key] : [key, Infinity];
         const range = IDBKeyRange.bound([name, from], [name, before], false, true);
         /** @type {Entry[]} */
-        const found = await this.#read("entries", (entries) =>
+        const found = await this.read("entries", (entries) =>
             collect(entries.index("chat").openCursor(range, direction), count));
         return found.sort((a, b) => a.key - b.key);
     }
 
     /** @param {string} name @returns {Promise<number | undefined>} Its key. */
     async firstUnread(name) {
-        return (await this.#read("entries", (entries) => result(entries.index("unread").get(name))))?.key;
+        return (await this.read("entries", (entries) => result(entries.index("unread").get(name))))?.key;
     }
 
     /**
@@ -378,20 +350,7 @@ export class Database {
      */
     async entry(message) {
         const index = Array.isArray(message) ? "origin" : "message";
-        return this.#read("entries", (entries) => result(entries.index(index).get(message)));
-    }
-
-    /**
-     * Messages with this text, the latest first.
-     *
-     * @param {string} text
-     * @param {number} [count]
-     * @returns {Promise<Entry[]>}
-     */
-    async search(text, count = 50) {
-        const matches = matcher(text);
-        return this.#read("entries", (entries) =>
-            collect(entries.openCursor(null, "prev"), count, (entry) => !entry.call && matches(plainText(entry))));
+        return this.read("entries", (entries) => result(entries.index(index).get(message)));
     }
 
     /**
@@ -405,12 +364,12 @@ export class Database {
 
     /** @param {string} name @param {object} value */
     async know(name, value) {
-        await this.#write("known", (known) => known.put(value, name));
+        await this.write("known", (known) => known.put(value, name));
     }
 
     /** @param {import("./store.js").Task} task */
     async addTask(task) {
-        await this.#write("tasks", (tasks) => {
+        await this.write("tasks", (tasks) => {
             tasks.add(task);
             // No freeze can hold up or interrupt it now. A frozen tab may never run again, and the text would be lost.
             tasks.transaction.commit();
@@ -438,18 +397,24 @@ export class Database {
     }
 
     /** @template T @param {string} name @param {(store: IDBObjectStore) => Promise<T>} act */
-    #read(name, act) {
+    read(name, act) {
         return this.#transactions.run((transaction) => act(transaction.objectStore(name)), name);
     }
 
-    /** @param {string} name @param {(store: IDBObjectStore) => unknown} act @param {IDBTransactionOptions} [options] */
-    #write(name, act, options) {
-        return this.#transactions.run((transaction) => act(transaction.objectStore(name)), name, "readwrite", options);
+    /**
+     * @template T
+     * @param {string | string[]} names `act` gets the first of them.
+     * @param {(store: IDBObjectStore) => T | Promise<T>} act
+     * @param {IDBTransactionOptions} [options]
+     */
+    write(names, act, options) {
+        const [name] = [names].flat();
+        return this.#transactions.run((transaction) => act(transaction.objectStore(name)), names, "readwrite", options);
     }
 
     /** @param {string} name @param {IDBKeyRange} [range] @returns {Promise<Map<any, any>>} */
     async #readAll(name, range) {
-        const [keys, values] = await this.#read(name, (store) =>
+        const [keys, values] = await this.read(name, (store) =>
             Promise.all([result(store.getAllKeys(range)), result(store.getAll(range))]));
         return new Map(keys.map((key, i) => [key, values[i]]));
     }

@@ -47,6 +47,7 @@ import { ticks } from "./ticks.js";
  * @property {string} [message] The id that replies, edits and reactions name. It can change until the message is sent.
  * @property {string} [answers] The message that it answers.
  * @property {"asked" | "back" | "gone"} [fileState] The file has expired, and its author was asked for it.
+ * @property {number} [wantedAtMs] When the whole conversation was last asked for its file.
  * @property {boolean} [isFileMissed] A line has told its author that a reader cannot get the file.
  * @property {Record<string, string>} [reactions] By person.
  * @property {string} [album] Joins files and their caption.

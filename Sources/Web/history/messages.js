@@ -6,6 +6,7 @@ import { setLifetime } from "./lifetimes.js";
 import { streamOf } from "./store.js";
 import { hasTwoTicks, ticks } from "./ticks.js";
 import { collect, result } from "./transaction.js";
+import { below } from "./upkeep.js";
 import { answerLatest, goneKey, showsGap } from "./witness.js";
 import { isBarred, isOpenToMembers } from "./writers.js";
 
@@ -15,6 +16,9 @@ import { isBarred, isOpenToMembers } from "./writers.js";
 /** How many changes wait for one message. */
 const earlyMax = 200;
 const earlyLifetimeS = 14 * 24 * 3600;
+/** The types that wait for a page, as chores. */
+const notes = ["transfer", "transfer report", "wanted files", "supplied files"];
+const notesMax = 1000;
 
 /** Turns each kind of content into entries, changes of entries, and tasks. */
 export class Messages {
@@ -68,6 +72,11 @@ export class Messages {
         if (type === "waiting" || type === "lost") return;
         this.#payloads.put(true, ofAuthor);
         await this.#marks.confirmOpened(message.chat, message.message);
+        await this.applyEarly(key);
+    }
+
+    /** @param {string} key The conversation and the id of a message for which changes may have waited. */
+    async applyEarly(key) {
         const early = await result(this.#payloads.get(key));
         if (early) this.#payloads.delete(key);
         for (const change of early?.changes ?? []) await this.#change(change);
@@ -112,11 +121,12 @@ export class Messages {
         if (known && !isPlaceholder(known)) return undefined;
         const erasedUpToMs = id === undefined ? Math.min(atMs, Number(content.upToMs ?? atMs)) : Infinity;
         if (content.note === "erase" && author === this.#user && !name.startsWith("~")) {
-            await this.#erase(name, erasedUpToMs);
+            await this.#erase(name, erasedUpToMs, atMs);
             return this.#addText(message);
         }
         if (["text", "file", "unknown", "waiting", "lost"].includes(content.type)) return this.#addText(message, known);
         if (known) await this.#store.remove(known);
+        if (notes.includes(content.type)) return id === undefined ? this.#keepNote(message) : undefined;
         if (content.type !== "event" && !isOpenToMembers(content)
             && isBarred((await this.#store.chats(name))[0]?.writers, author, atMs)) return undefined;
         const note = (/** @type {any} */ event) => this.#store.append({
@@ -136,7 +146,7 @@ export class Messages {
                 if (author !== this.#user && await this.#removals.wouldEraseMessages(name, erasedUpToMs)) {
                     return note({ event: "eraseAsked" });
                 }
-                await this.#erase(name, erasedUpToMs);
+                await this.#erase(name, erasedUpToMs, atMs);
                 return note({ event: "erased" });
             case "event":
                 if (!["newIdentity", "devicesReplaced"].includes(content.event.event)) {
@@ -161,7 +171,7 @@ export class Messages {
                 return await showsGap(this.#entries, this.#payloads, message) && note({ event: "backupOlder" });
             case "history": {
                 const history = { id: content.id, key: content.key, size: Number(content.size) };
-                return author === this.#user ? this.#store.addTask({ history }) : undefined;
+                return author === this.#user && !content.transfer ? this.#store.addTask({ history }) : undefined;
             }
             case "file request":
                 // A request of this account to somebody else is not for its devices.
@@ -175,6 +185,12 @@ export class Messages {
                 return this.#store.takeFileAnswer(content.id, author, content.gone);
         }
         return undefined;
+    }
+
+    /** @param {Message} note */
+    async #keepNote(note) {
+        if (note.author !== this.#user && await result(this.#payloads.count(below("chore", "note"))) > notesMax) return;
+        this.#store.addChore(["note", note.atMs, note.origin ?? 0], note);
     }
 
     /**
@@ -280,10 +296,12 @@ export class Messages {
         await this.#store.put(next);
     }
 
-    /** @param {string} name @param {number} upToMs */
-    async #erase(name, upToMs) {
+    /** @param {string} name @param {number} upToMs @param {number} atMs Of the erasure. */
+    async #erase(name, upToMs, atMs) {
         await this.#marks.erase(name, upToMs);
         await this.#removals.erase(name, upToMs);
-        (await this.#store.chat(name)).unread = await result(this.#entries.index("unread").count(name));
+        const chat = await this.#store.chat(name);
+        chat.unread = await result(this.#entries.index("unread").count(name));
+        chat.erasedUpToMs = Math.max(chat.erasedUpToMs ?? 0, Math.min(upToMs, atMs));
     }
 }

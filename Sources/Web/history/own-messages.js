@@ -178,15 +178,13 @@ export class OwnMessages {
         return entry && this.#store.remove({ ...entry, refused: "WITHDRAWN" });
     }
 
-    /** Without its keys the device can neither send nor repair. Returns the key of the last entry. */
+    /** Without its keys the device can neither send nor repair. */
     async retire() {
         for (const id of (await result(this.#undo.getAllKeys())).reverse()) await this.refuse(Number(id), "LOGGED_OUT");
-        const entries = await result(this.#entries.getAll());
-        for (const entry of entries) {
+        for (const entry of await result(this.#entries.getAll())) {
             if (entry.type === "waiting") await this.#store.put({ ...entry, type: "lost" });
             if (entry.id && !entry.refused && (entry.tick ?? 0) < ticks.sent) await this.refuse(entry.id, "LOGGED_OUT");
         }
-        return entries.at(-1)?.key ?? 0;
     }
 
     /** @param {string} chat @param {any} event */

@@ -1,8 +1,8 @@
 import { result } from "./transaction.js";
+import { deletionsKey } from "./upkeep.js";
 import { goneKey } from "./witness.js";
 
 /** @typedef {import("./entry.js").Entry} Entry */
-/** @typedef {import("./store.js").Task} Task */
 
 /** Deletes entries, and what the device and the nodes keep for them, within the transaction of one `Store`. */
 export class Removals {
@@ -10,26 +10,31 @@ export class Removals {
     #gone = new Set();
     /** @type {string[]} */
     #forgotten = [];
+    #hasMarked = false;
     #entries;
     #payloads;
     #sources;
     #user;
-    #addTask;
+    #store;
 
-    /** @param {IDBTransaction} transaction @param {string} user @param {(task: Task) => void} addTask */
-    constructor(transaction, user, addTask) {
+    /** @param {IDBTransaction} transaction @param {string} user @param {import("./store.js").Store} store */
+    constructor(transaction, user, store) {
         this.#entries = transaction.objectStore("entries");
         this.#payloads = transaction.objectStore("payloads");
         this.#sources = transaction.objectStore("sources");
         this.#user = user;
-        this.#addTask = addTask;
+        this.#store = store;
     }
 
     /** @param {Entry} entry */
     delete(entry, isForAll = entry.type === "gone") {
         this.#entries.delete(entry.key);
         const isLasting = ["text", "gone"].includes(entry.type) && !entry.lifetimeS;
-        if (entry.message && isLasting) this.#payloads.put(isForAll || "here", goneKey(entry.message));
+        if (entry.message && isLasting) {
+            this.#payloads.put(isForAll || "here", goneKey(entry.message));
+            if (!this.#hasMarked) this.#payloads.delete(deletionsKey);
+            this.#hasMarked = true;
+        }
         this.#gone.add(entry.key);
         this.forget(entry);
     }
@@ -62,6 +67,7 @@ export class Removals {
         if (message && (author === this.#user || type === "waiting")) this.forgetCopy(author, message);
         if (type === "text" && id !== undefined) this.forgetCopy(author, id);
         if (file && id !== undefined) this.#sources.delete(file.id);
+        if (file) this.#store.addChore(["file", file.id]);
     }
 
     /** @param {string} author @param {string | number} message Its id, or its number on this device. */
@@ -75,12 +81,12 @@ export class Removals {
      * @param {Entry} entry
      */
     release({ author, file }) {
-        if (file && author === this.#user) this.#addTask({ forget: [], release: file.id });
+        if (file && author === this.#user) this.#store.addTask({ forget: [], release: file.id });
     }
 
     /** @returns {ReadonlySet<number>} The keys of the deleted entries. */
     end() {
-        if (this.#forgotten.length > 0) this.#addTask({ forget: this.#forgotten });
+        if (this.#forgotten.length > 0) this.#store.addTask({ forget: this.#forgotten });
         return this.#gone;
     }
 

@@ -1,6 +1,7 @@
 import { begun } from "./entry.js";
 import { Removals } from "./removals.js";
 import { result } from "./transaction.js";
+import { addChore, voidSheets } from "./upkeep.js";
 import { writersAfter } from "./writers.js";
 
 /** @typedef {import("./entry.js").Entry} Entry */
@@ -35,6 +36,8 @@ import { writersAfter } from "./writers.js";
  * @property {Map<string, number>} [identities] By reader: the last own entry before a new identity became known.
  * @property {import("../session/readers.js").Doubt} [doubt] The nodes must be asked whether the account exists.
  * @property {number} [deletedUpToMs] Own messages up to this time went to an account that is known to be deleted.
+ * @property {number} [freedUpToMs] The person has deleted this device's copies of the files up to then.
+ * @property {number} [erasedUpToMs] No backup or transfer brings back what is older.
  * @property {Record<string, number>} stored The latest number of each stream that arrived here.
  * @property {Record<string, number>} seen The latest number of each stream that the person has seen on any device.
  * @property {string} [draft] A text that is not sent yet.
@@ -51,8 +54,12 @@ import { writersAfter } from "./writers.js";
 /**
  * What a transaction has changed, for the screen.
  *
- * @typedef {{ entries: Entry[], gone: number[], chats: Chat[], hasTasks?: boolean, signals?: Message[] }} Changed
+ * @typedef {{ entries: Entry[], gone: number[], chats: Chat[], hasTasks?: boolean, hasChores?: boolean,
+ *     signals?: Message[] }} Changed
  */
+
+/** After this many entries, the search gets its next sheet. */
+const indexPause = 250;
 
 /** @param {string} name @returns {Chat} */
 const newChat = (name) => ({ name, last: null, unread: 0, lifetimeS: 0, stored: {}, seen: {} });
@@ -66,6 +73,8 @@ export class Store {
     /** @type {Message[]} */
     #signals = [];
     #hasTasks = false;
+    #hasChores = false;
+    #payloads;
     #entries;
     #chatStore;
     #tasks;
@@ -75,8 +84,9 @@ export class Store {
         this.#entries = transaction.objectStore("entries");
         this.#chatStore = transaction.objectStore("chats");
         this.#tasks = transaction.objectStore("tasks");
+        this.#payloads = transaction.objectStore("payloads");
         /** @readonly */
-        this.removals = new Removals(transaction, user, (task) => this.addTask(task));
+        this.removals = new Removals(transaction, user, this);
     }
 
     /** @param {string} name */
@@ -108,6 +118,7 @@ export class Store {
         const key = Number(await result(this.#entries.add(entry)));
         const whole = { ...entry, key };
         this.#changed.set(key, whole);
+        if (key % indexPause === 0) this.addChore(["index", "texts"]);
         const chat = await this.chat(entry.chat);
         if (!chat.last || chat.last.key < key) chat.last = whole;
         chat.writers &&= writersAfter(chat.writers, entry);
@@ -220,6 +231,12 @@ export class Store {
         this.#hasTasks = true;
     }
 
+    /** @param {IDBValidKey[]} name @param {object} [fields] */
+    addChore(name, fields) {
+        addChore(this.#payloads, name, fields);
+        this.#hasChores = true;
+    }
+
     /** @param {number} key */
     endTask(key) {
         return result(this.#tasks.delete(key));
@@ -237,8 +254,12 @@ export class Store {
         for (const chat of this.#chats.values()) await result(this.#chatStore.put(chat));
         const gone = this.removals.end();
         const entries = [...this.#changed.values()].filter(({ key }) => !gone.has(key));
-        const chats = [...this.#chats.values()];
-        return { entries, gone: [...gone], chats, hasTasks: this.#hasTasks, signals: this.#signals };
+        for (const { file } of entries) if (file) this.addChore(["file", file.id]);
+        await voidSheets(this.#payloads, [...this.#changed.keys(), ...gone]);
+        return {
+            entries, gone: [...gone], chats: [...this.#chats.values()], hasTasks: this.#hasTasks,
+            hasChores: this.#hasChores, signals: this.#signals,
+        };
     }
 }
 

@@ -44,8 +44,8 @@ export async function requestOnce({ name, stores }, store, act, ...how) {
 /**
  * Goes through a range of an index or a store until `take` returns false.
  *
- * @param {IDBRequest<IDBCursorWithValue | null>} request
- * @param {(value: any) => boolean} take
+ * @param {IDBRequest<any>} request Of a cursor.
+ * @param {(value: any, key: IDBValidKey) => boolean} take
  * @returns {Promise<void>}
  */
 export const walk = (request, take) =>
@@ -53,7 +53,7 @@ export const walk = (request, take) =>
         request.onerror = () => reject(request.error);
         request.onsuccess = () => {
             const cursor = request.result;
-            if (cursor && take(cursor.value)) cursor.continue();
+            if (cursor && take(cursor.value, cursor.key)) cursor.continue();
             else resolve();
         };
     });

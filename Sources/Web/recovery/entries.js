@@ -8,6 +8,10 @@ import { keysOf } from "./code.js";
 /** @typedef {import("../encryption/device.js").OwnDevice} OwnDevice */
 /** @typedef {{ api: import("../api/api.js").Api, client: import("../session/client.js").Client }} Home */
 
+/** @param {Home} home @param {string} device `trust` may not show one that was just added. */
+export const isLinked = async ({ client }, device) =>
+    client.trust.devices.includes(device) || (await client.ownChain()).devices.has(BigInt(device));
+
 /**
  * Removes some devices and those that are logged out, and adds one, in one request. It can be repeated.
  *

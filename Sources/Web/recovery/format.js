@@ -15,6 +15,7 @@ import { Refused } from "../encryption/refused.js";
  * @property {string[]} contents Payloads of the types `verified`, `group keys`, `blocks` and `lifetimes`.
  * @property {string[]} accepted
  * @property {Record<string, string>} [identities] By user. Release 0.7 has saved none.
+ * @property {number} [unsavedFiles] How many files of its messages the device had, and the backup lacks.
  * @property {Record<string, string>} apps What only one kind of app understands.
  */
 
@@ -94,30 +95,39 @@ export async function openHeadBy(bytes, entries, { own, prekey }) {
 /** @param {string} _ @param {unknown} value Other clients would refuse a whole part for half of a surrogate pair. */
 const wellFormed = (_, value) => (typeof value === "string" ? value.replace(/\p{Surrogate}/gu, "\ufffd") : value);
 
-/**
- * Cuts records into parts at places that depend on their ids, so a change leaves most parts as they are. The last parts
- * are small, because each new message changes one.
- *
- * @param {AsyncIterable<Saved> | Saved[]} records
- */
-export async function* cut(records) {
+/** Collects records for a part. It ends at a place that depends on their ids, so a change leaves other parts alone. */
+export class Cutter {
     /** @type {{ json: string, place: number }[]} */
-    const held = [];
-    const take = (/** @type {number} */ count) => padded(`[${held.splice(0, count).map(({ json }) => json)}]`);
-    let bytes = 0;
-    for await (const record of records) {
+    #held = [];
+    #bytes = 0;
+
+    /** @param {Saved} record @returns {boolean} Whether it ends the part. */
+    add(record) {
         const id = record.id ?? record.had;
         const [high, low] = id ? fromBase64(id).subarray(-2) : [0, 1];
         const [json, place] = [JSON.stringify(record, wellFormed), high * 256 + low];
-        held.push({ json, place });
-        bytes += json.length;
-        if (bytes <= partBytesMax && (held.length < 256 || place % 2048 !== 0)) continue;
-        yield take(held.length);
-        bytes = 0;
+        this.#held.push({ json, place });
+        this.#bytes += json.length;
+        return this.#bytes > partBytesMax || (this.#held.length >= 256 && place % 2048 === 0);
     }
-    while (held.length > 0) {
-        yield take(held.findIndex(({ place }, i) => i >= 63 && place % 64 === 0) + 1 || held.length);
+
+    /** @param {boolean} [isOpen] The last parts are small, because each new message changes one. */
+    take(isOpen) {
+        const [held, parts] = [this.#held, /** @type {Uint8Array[]} */ ([])];
+        while (held.length > 0) {
+            const end = isOpen ? held.findIndex(({ place }, i) => i >= 63 && place % 64 === 0) + 1 : 0;
+            parts.push(padded(`[${held.splice(0, end || held.length).map(({ json }) => json)}]`));
+        }
+        this.#bytes = 0;
+        return parts;
     }
+}
+
+/** @param {Saved[]} records @returns {Generator<Uint8Array>} */
+export function* cut(records) {
+    const cutter = new Cutter();
+    for (const record of records) if (cutter.add(record)) yield* cutter.take();
+    yield* cutter.take(true);
 }
 
 /**

@@ -1,23 +1,19 @@
 import { Refusal } from "../api/api.js";
-import { fromBase64, isSame, toBase64, utf8 } from "../encryption/bytes.js";
+import { fromBase64, toBase64, utf8 } from "../encryption/bytes.js";
 import { isRecoveryCode, isSameDevice } from "../encryption/chain.js";
 import { readContent } from "../encryption/content.js";
-import { fileId } from "../encryption/file.js";
-import { sha256, sign, unseal } from "../encryption/primitives.js";
-import { fetchStored } from "../files/download.js";
+import { sha256, sign } from "../encryption/primitives.js";
 import { setLifetime } from "../history/lifetimes.js";
 import { preferences } from "../history/local-store.js";
-import { result } from "../history/transaction.js";
-import { addHistory, entriesOf, takeChats } from "../history/transfer.js";
-import { goneKey, witnessKey } from "../history/witness.js";
+import { takeChoices } from "../history/transfer.js";
+import { witnessKey } from "../history/witness.js";
 import { saveChoice, savedChoice } from "../languages/choice.js";
 import { t } from "../languages/text.js";
 import { keysOf, readCode, wrongCode } from "./code.js";
 import { followContacts, frozen } from "./contacts.js";
 import { changeChain, publishPrekey } from "./entries.js";
 import { deviceOf, merge, openHead, openHeadBy, parse } from "./format.js";
-import { bytesOfId } from "./saving.js";
-import { checkHead, checkPart } from "./shapes.js";
+import { BackupReading } from "./reading.js";
 
 // A new device takes the place of the lost ones.
 
@@ -30,17 +26,10 @@ import { checkHead, checkPart } from "./shapes.js";
  * @property {string[]} devices The backup of a stolen one could delete or change the messages of the others.
  * @property {string} oldCode As typed, or empty.
  * @property {boolean} skipsDamage
+ * @property {import("./reading.js").Progress} [progress]
  */
-/**
- * One version of a device's backup.
- *
- * @typedef {object} Source
- * @property {string} device
- * @property {string} head
- * @property {(bytes: Uint8Array) => Promise<import("./format.js").Head>} open
- */
+/** @typedef {import("./reading.js").Source} Source */
 
-const fileBytesMax = 16 * 1024 * 1024;
 const witnessesMax = 20;
 
 /**
@@ -57,25 +46,23 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
     // The server cannot derive these keys for another identity, so a chain that lists them is genuine.
     const listed = chain.devices.get(keys.own.device);
     if (!listed || !isSameDevice(listed, keys.own.keys)) throw wrongCode();
-    const { backups, isDamaged } = await loadBackups(home, chain, [keys], selection);
+    const reading = await loadBackups(home, chain, [keys], selection);
+    const { backups, isDamaged } = reading;
 
     const { records, ...people } = await followContacts(home.api, backups, merge(backups.map((one) => one.records)));
     const contents = backups.flatMap((backup) => backup.contents).reverse().map((one) => readContent(fromBase64(one)));
     const apps = Object.assign({}, ...backups.map((backup) => backup.apps).reverse());
-    const { chats = [], language, shows } = apps.browser ? parse(fromBase64(apps.browser)) : /** @type {any} */ ({});
+    const { chats, language, shows, omits } = apps.browser ? parse(fromBase64(apps.browser)) : /** @type {any} */ ({});
     const written = records.flatMap(({ chat = "~", author }) => (author === own.user && chat !== author ? chat : []));
     const witnesses = [...new Set(written.reverse())].filter((chat) => !chat.startsWith("~")).slice(0, witnessesMax);
-    await client.share(client.database.change(async (changes, transaction) => {
-        // An earlier device or an earlier attempt may have left its history in this browser.
-        const upTo = (await result(transaction.objectStore("records").get("kept")))?.upTo ?? 0;
-        const since = await result(transaction.objectStore("entries").getAllKeys(IDBKeyRange.lowerBound(upTo, true)));
-        await addRecords(changes, transaction, records, own.user, Number(since[0]) % 1 ? Number(since.at(-1)) : upTo);
-        await takeChats(changes, chats);
+    const { present, missing } = await reading.store(records, { async last(changes, transaction) {
+        await takeChoices(changes, { chats });
         for (const { chat, lifetimeS, changedAtMs } of contents.flatMap((content) => content.chats ?? [])) {
             setLifetime(await changes.store.chat(chat), lifetimeS, Number(changedAtMs));
         }
         for (const name of witnesses) transaction.objectStore("payloads").put(true, witnessKey(name));
-    }));
+    } });
+    if (omits) await preferences.put("backup omits", omits);
     if (shows) await preferences.put("notification shows", shows);
     if (language && !await savedChoice()) await saveChoice(language);
     // The operator may still repair a damaged backup, so it stays.
@@ -88,7 +75,7 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
     await changeChain(home, { added: own, signer: keys.own, removes: () => removesOthers });
     if (removesOthers) await endOtherLogins(home, own.device);
     await client.ownChain();
-    return { savedAtMs, count: records.filter(({ content }) => content).length };
+    return { savedAtMs, count: present, missing, unsavedFiles: backups[0]?.unsavedFiles ?? 0 };
 }
 
 /**
@@ -99,8 +86,8 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
  * @param {Selection} selection
  */
 export async function takeOver(home, selection) {
-    const { backups } = await loadBackups(home, await home.client.ownChain(), [], selection);
-    await addMissing(home, merge(backups.map((backup) => backup.records)));
+    const reading = await loadBackups(home, await home.client.ownChain(), [], selection);
+    await addMissing(reading, merge(reading.backups.map((backup) => backup.records)));
 }
 
 /**
@@ -137,32 +124,19 @@ export async function versionsFor({ api, client }, typed) {
  * @param {Source[]} versions In the order of `versionsFor`.
  * @param {Selection & { readsAll: boolean }} selection
  */
-export async function takeOverVersions(home, versions, { devices, skipsDamage, readsAll }) {
+export async function takeOverVersions(home, versions, { devices, skipsDamage, readsAll, progress }) {
     const latest = new Map(versions.map((one) => [one.device, one]));
     const chosen = (readsAll ? versions : [...latest.values()]).filter(({ device }) => devices.includes(device));
-    const { backups } = await loadSources(home, chosen, skipsDamage, readsAll);
+    const reading = await new BackupReading(home, progress).load(chosen, skipsDamage, readsAll);
     const seen = new Set();
     const isFirst = (/** @type {Saved} */ { chat, id }) => chat && !(id && seen.has(id)) && seen.add(id);
-    const records = merge(backups.map((backup) => (readsAll ? backup.records.filter(isFirst) : backup.records)));
-    const count = async () => {
-        let texts = 0;
-        for await (const { type } of home.client.database.everyEntry()) if (type === "text") texts++;
-        return texts;
-    };
-    const before = await count();
-    await addMissing(home, records, readsAll);
-    return Math.max(0, await count() - before);
+    const records = merge(reading.backups.map(({ records }) => (readsAll ? records.filter(isFirst) : records)));
+    return (await addMissing(reading, records, readsAll)).added;
 }
 
-/** @param {Home} home @param {Saved[]} records */
-async function addMissing({ client }, records, undeletes = false) {
-    const { user } = (await client.forBackup()).own;
-    const missing = records.filter(({ chat }) => chat).map(frozen);
-    await client.share(client.database.change(async (changes, transaction) => {
-        const last = await result(transaction.objectStore("entries").openKeyCursor(null, "prev"));
-        await addRecords(changes, transaction, missing, user, Number(last?.key ?? 0), undeletes);
-    }));
-}
+/** @param {BackupReading} reading @param {Saved[]} records */
+const addMissing = (reading, records, undeletes = false) =>
+    reading.store(records.filter(({ chat }) => chat).map(frozen), { undeletes });
 
 /**
  * The code has removed the linked devices. Logins that were never linked end without the password.
@@ -180,30 +154,6 @@ async function endOtherLogins({ api }, own) {
 }
 
 /**
- * @param {import("../history/changes.js").Changes} changes
- * @param {IDBTransaction} transaction
- * @param {Saved[]} records
- * @param {string} user
- * @param {number} upTo The key behind which later messages come.
- */
-async function addRecords(changes, transaction, records, user, upTo, undeletes = false) {
-    const [store, payloads] = [transaction.objectStore("entries"), transaction.objectStore("payloads")];
-    const here = new Set((await result(store.getAll())).map(({ chat, atMs }) => `${chat} ${atMs}`));
-    const [keys, values] = await Promise.all([result(payloads.getAllKeys()), result(payloads.getAll())]);
-    const gone = new Set(keys.filter((_, i) => values[i] !== "here"));
-    const isNew = (/** @type {Saved} */ { id, chat, atMs }) =>
-        !(id ? !undeletes && gone.has(goneKey(id)) : here.has(`${chat} ${atMs}`));
-    const entries = entriesOf(records.filter(isNew), user);
-    await addHistory(changes, store, { entries, lifetimes: [] }, upTo, undeletes ? user : undefined);
-    for (const { id, had, chat, author } of records) {
-        if (had && !chat && !gone.has(goneKey(had))) payloads.put("here", goneKey(had));
-        if (id) payloads.put("restored", chat ? `${chat} ${id} ${author}` : goneKey(id));
-    }
-    const withUnread = new Set(entries.flatMap(({ unread }) => unread ?? []));
-    for (const name of withUnread) await changes.store.see(name, () => false);
-}
-
-/**
  * The latest first.
  *
  * @param {Home} home
@@ -211,7 +161,7 @@ async function addRecords(changes, transaction, records, user, upTo, undeletes =
  * @param {import("./code.js").RecoveryKeys[]} codes
  * @param {Selection} selection
  */
-async function loadBackups(home, chain, codes, { devices, oldCode, skipsDamage }) {
+async function loadBackups(home, chain, codes, { devices, oldCode, skipsDamage, progress }) {
     /** @type {{ device: string, code: string, head: string }[]} */
     const listed = (await home.api.get("me/backup")).backups.slice(-8)
         .filter((/** @type {any} */ { device }) => devices.includes(device));
@@ -220,7 +170,7 @@ async function loadBackups(home, chain, codes, { devices, oldCode, skipsDamage }
     if (oldCode && sources.length < listed.length) {
         throw new Refusal("", t("the old code does not open all chosen backups"));
     }
-    return loadSources(home, sources, skipsDamage);
+    return new BackupReading(home, progress).load(sources, skipsDamage);
 }
 
 /**
@@ -233,40 +183,3 @@ const sourcesOf = (listed, chain, codes) => listed.flatMap(({ device, code, head
     const keys = codes.find(({ own }) => code === `${own.device}`);
     return keys ? [{ device, head, open: (bytes) => openHead(bytes, BigInt(device), chain, keys) }] : [];
 });
-
-/**
- * @param {Home} home
- * @param {Source[]} sources
- * @param {boolean} skipsDamage
- * @param {boolean} [readsAll] Keeps the order, and reads a part of several versions once.
- */
-async function loadSources({ api }, sources, skipsDamage, readsAll) {
-    const read = new Set();
-    let isDamaged = false;
-    /** @template T @param {string} id @param {(bytes: Uint8Array) => Promise<T>} open */
-    const load = async (id, open) => {
-        try {
-            const bytes = new Uint8Array(await (await fetchStored(api, bytesOfId(id), fileBytesMax)).arrayBuffer());
-            if (isSame(await fileId([bytes]), bytesOfId(id))) return await open(bytes);
-        } catch (error) {
-            if (error instanceof Refusal && error.code !== "MEDIA_GONE") throw error;
-        }
-        isDamaged = true;
-        return undefined;
-    };
-    const backups = [];
-    for (const source of sources) {
-        const head = await load(source.head, (bytes) => source.open(bytes).then(checkHead));
-        if (!head) continue;
-        /** @type {Saved[][]} */
-        const parts = [];
-        for (const part of head.parts.filter(({ id }) => !read.has(id))) {
-            const open = (/** @type {Uint8Array} */ bytes) => unseal(fromBase64(part.key), bytes, new Uint8Array());
-            parts.push(await load(part.id, (bytes) => open(bytes).then(parse).then(checkPart)) ?? []);
-            if (readsAll && parts.at(-1)?.length) read.add(part.id);
-        }
-        backups.push({ ...head, device: source.device, records: parts.flat() });
-    }
-    if (isDamaged && !skipsDamage) throw new Refusal("BACKUP_DAMAGED", "the server has changed the backup");
-    return { backups: readsAll ? backups : backups.sort((a, b) => b.savedAtMs - a.savedAtMs), isDamaged };
-}

@@ -1,17 +1,14 @@
 import { Refusal } from "../api/api.js";
-import { inParts } from "../device/state.js";
-import { fromBase64, toBase64, toBase64Url, utf8 } from "../encryption/bytes.js";
+import { fromBase64, toBase64, utf8 } from "../encryption/bytes.js";
 import { isRecoveryCode } from "../encryption/chain.js";
 import { writeContent } from "../encryption/content.js";
-import { seal, sha256 } from "../encryption/primitives.js";
-import { systemRandomness } from "../encryption/randomness.js";
-import { keptFile } from "../files/file-cache.js";
-import { deleteFile, isPassing, uploadPlain } from "../files/upload.js";
+import { sha256 } from "../encryption/primitives.js";
 import { tellLifetimes } from "../history/lifetimes.js";
 import { preferences } from "../history/local-store.js";
-import { savedChats, savedOf } from "../history/transfer.js";
+import { savedChats } from "../history/transfer.js";
 import { savedChoice } from "../languages/choice.js";
-import { cut, sealHead } from "./format.js";
+import { sealHead } from "./format.js";
+import { Writer } from "./writer.js";
 
 // Writes this device's backup.
 
@@ -24,8 +21,14 @@ import { cut, sealHead } from "./format.js";
  *
  * @typedef {object} BackupState
  * @property {Map<string, Part>} parts By the hash of the plaintext.
- * @property {Set<string>} attachments
+ * @property {Map<string, Part>} [uploaded] The parts of an attempt that has not ended.
+ * @property {Set<string>} attachments Those that the backup has, or for which it has tried.
  * @property {string[]} leftOut The attachments that the nodes lack, or have no room for.
+ * @property {string[]} [unsaved] Those of them that still exist, here or on the nodes.
+ * @property {number} [skipped] How many attachments the person's choice leaves out.
+ * @property {number} [waiting] How many the next round takes up.
+ * @property {number} [bytes] What the account used before the round.
+ * @property {number} [bytesMax]
  * @property {number} checkedAtMs When the nodes last confirmed all files.
  * @property {string} [regions] The regions that the service had then.
  * @property {string} [code] The id of the code for which the head was encrypted.
@@ -37,14 +40,21 @@ import { cut, sealHead } from "./format.js";
  * @property {Record<string, string>} [apps]
  */
 
-const checkPauseMs = 7 * 24 * 3600_000;
+/** @typedef {{ videos?: boolean, chats?: string[] }} Omissions The files that the person does not want to save. */
+/** @typedef {(done: { messages: number, waiting: number }) => void} Progress */
+/** @typedef {{ unsaved: number }} Shortage Without unsaved files, the backup is nearly full. */
 
-/** @param {string} id */
-const short = (id) => id.slice(0, 12);
-/** @param {string} id */
-export const bytesOfId = (id) => fromBase64(`${id.replaceAll("-", "+").replaceAll("_", "/")}=`, 32);
-/** @param {BackupState} state */
-const uploadsOf = ({ parts, head }) => [...parts.values()].map(({ id }) => id).concat(head ?? []);
+const checkPauseMs = 7 * 24 * 3600_000;
+/** The nodes give attachments this part of the room, and this many places. */
+export const attachmentsPart = 0.8;
+const attachmentsMax = 4000;
+const warningPart = 0.9;
+
+/** @returns {Promise<Omissions>} */
+export const omissions = async () => await preferences.get("backup omits") ?? {};
+
+/** @param {BackupState} state @returns {number} How many files would be lost with this device. */
+export const unsavedCount = ({ unsaved = [], skipped = 0, waiting = 0 }) => unsaved.length + skipped + waiting;
 
 /** @param {Client} client @returns {Promise<BackupState>} */
 export const backupState = async (client) =>
@@ -55,31 +65,58 @@ export const backupState = async (client) =>
  *
  * @param {{ api: Api, client: Client }} home
  * @param {boolean} [checksFiles] Asks whether the nodes still have each file, which otherwise happens once a week.
- * @returns {Promise<void>}
+ * @param {Progress} [progress]
+ * @returns {Promise<Shortage | undefined>}
  */
-export const backUp = ({ api, client }, checksFiles) => navigator.locks.request("roost backup", async () => {
+export const backUp = (home, checksFiles, progress) => navigator.locks.request("roost backup", async () => {
+    for (let checks = checksFiles; await saveRound(home, checks, progress); checks = false);
+    const { unsaved = [], attachments, bytes = 0, bytesMax = Infinity } = await backupState(home.client);
+    const part = Math.max(bytes / (bytesMax * attachmentsPart), attachments.size / attachmentsMax);
+    return unsaved.length > 0 || part > warningPart ? { unsaved: unsaved.length } : undefined;
+});
+
+/**
+ * The messages are safe after the first round. Returns whether files wait for another.
+ *
+ * @param {{ api: Api, client: Client }} home
+ * @param {boolean} [checksFiles]
+ * @param {Progress} [progress]
+ */
+async function saveRound({ api, client }, checksFiles, progress) {
     const { own, chain, contents, accepted, identities, knownCode } = await client.forBackup();
     const [device, keys] = [...chain.devices].find(([id]) => isRecoveryCode(id)) ?? [];
-    if (!device || client.trust.standing !== "listed") return;
+    if (!device || client.trust.standing !== "listed") return false;
     if (knownCode !== `${device}`) throw new Refusal("CODE_UNCONFIRMED", "another device has made the code");
-    const [code, before, listing] = [`${device}`, await backupState(client), await api.get("me/backup")];
+    const [code, before] = [`${device}`, await backupState(client)];
+    const listing = await api.get("me/backup");
     const prekey = listing.prekey ?? (before.code === code && before.prekey);
     if (!prekey) throw new Refusal("CODE_INCOMPLETE", "the server lacks the key of the recovery code");
     if (!listing.prekey) await api.put("me/prekey", { prekey, code });
-    const regions = listing.regions?.join();
-    const writer = new Writer(api, code, { ...before, code, prekey, regions }, new Set(listing.files));
+    const [regions, { bytes, bytesMax, files: listed }] = [listing.regions?.join(), listing];
+    const writer = new Writer(api, client.database, { ...before, code, prekey, regions, bytes, bytesMax }, listed);
     const stored = listing.backups.find((/** @type {any} */ one) => one.device === `${own.device}`);
     // The parts of a failed attempt must not take the room of this one.
     if (stored?.head === before.head) await writer.removeUnused(writer.state);
     const isThere = stored?.head === before.head && stored?.code === code && regions === before.regions;
     const isDue = checksFiles || Math.abs(client.now() - before.checkedAtMs) > checkPauseMs;
-    if (!isThere || isDue) await writer.check(client.now());
-    const parts = await writer.saveHistory(client.database);
+    const gainedBytes = bytesMax - bytes - (Number(before.bytesMax) - Number(before.bytes));
+    // Release 0.7 has not told the unsaved files from the lost ones.
+    const mayFit = !before.unsaved || (before.unsaved.length > 0 && gainedBytes > 100_000);
+    if (!isThere || isDue || mayFit) await writer.check(client.now());
+    const tell = (/** @type {number} */ messages) => progress?.({ messages, waiting: writer.state.waiting ?? 0 });
+    const { parts, files, count } = await writer.saveHistory(tell);
+    const omitted = await omissions();
+    const wanted = files.filter(({ chat, isVideo }) => !(isVideo && omitted.videos) && !omitted.chats?.includes(chat));
+    const [all, kept] = [files, wanted].map((some) => new Set(some.map(({ id }) => id)));
+    await writer.keepAttachments(kept);
+    writer.state.skipped = all.size - kept.size;
+    tell(count);
     const chats = await client.chats();
     // A lifetime that was switched off outdates older backups.
     const lifetimes = tellLifetimes(chats.filter(({ lifetimeS, lifetimeAtMs }) => lifetimeS || lifetimeAtMs));
     const head = {
-        savedAtMs: 0, parts, accepted, identities, apps: { ...before.apps, browser: await browserSettings(chats) },
+        savedAtMs: 0, parts, accepted, identities, unsavedFiles: unsavedCount(writer.state),
+        apps: { ...before.apps, browser: await browserSettings(chats) },
         contents: [...contents, ...lifetimes].map((content) => toBase64(writeContent(content))),
     };
     const digest = toBase64(await sha256(utf8(JSON.stringify(head))));
@@ -88,121 +125,13 @@ export const backUp = ({ api, client }, checksFiles) => navigator.locks.request(
         await writer.saveHead(await sealHead(head, own, { device, keys }, fromBase64(prekey)));
         Object.assign(writer.state, { digest, savedAtMs: head.savedAtMs });
     }
-    await client.database.keepBackupState(writer.state);
+    await client.database.keepBackupState({ ...writer.state, uploaded: undefined });
     await writer.removeUnused(before);
-});
+    return !!writer.state.waiting;
+}
 
 /** @param {import("../history/store.js").Chat[]} chats */
 async function browserSettings(chats) {
     const [language, shows] = [await savedChoice(), await preferences.get("notification shows")];
-    return toBase64(utf8(JSON.stringify({ chats: savedChats(chats), language, shows })));
-}
-
-/** The requests of one backup. */
-class Writer {
-    #api;
-    #code;
-    #listed;
-    #isFull = false;
-
-    /** @param {Api} api @param {string} code @param {BackupState} state @param {Set<string>} listed By the nodes. */
-    constructor(api, code, state, listed) {
-        this.#api = api;
-        this.#code = code;
-        this.#listed = listed;
-        this.state = state;
-        state.parts = new Map([...state.parts].filter(([, { id }]) => listed.has(short(id))));
-    }
-
-    /** @param {number} nowMs The nodes may have lost files, or gone back to an older backup. */
-    async check(nowMs) {
-        const { missing } = await this.#send("parts", [...this.state.parts.values()].map(({ id }) => id));
-        const parts = new Map([...this.state.parts].filter(([, { id }]) => !missing.includes(id)));
-        this.state = { ...this.state, parts, attachments: new Set(), leftOut: [], digest: "", checkedAtMs: nowMs };
-    }
-
-    /** @param {Client["database"]} database */
-    async saveHistory(database) {
-        const [files, gone] = [new Set(), await database.goneIds()];
-        async function* records() {
-            for await (const entry of database.everyEntry()) {
-                const saved = savedOf(entry);
-                if (entry.type === "gone" && entry.message) gone.set(entry.message, true);
-                if (!saved) continue;
-                if (saved.content && entry.file) files.add(toBase64Url(entry.file.id));
-                gone.delete(saved.id ?? "");
-                yield saved;
-            }
-        }
-        /** @type {Map<string, Part>} */
-        const parts = new Map();
-        for await (const json of cut(records())) parts.set(...await this.#part(json));
-        const deleted = [...gone.keys()].sort().map((id) => (gone.get(id) ? { id } : { had: id }));
-        for await (const json of cut(deleted)) parts.set(...await this.#part(json));
-        this.state.parts = parts;
-        const added = [...parts.values()].flatMap(({ id }) => (this.#listed.has(short(id)) ? [] : id));
-        demand(await this.#send("parts", added));
-        await this.#keepAttachments(files);
-        return [...parts.values()];
-    }
-
-    /** @param {Uint8Array} json @returns {Promise<[string, Part]>} */
-    async #part(json) {
-        const [name, key] = [toBase64(await sha256(json)), systemRandomness.bytes(32)];
-        return [name, this.state.parts.get(name)
-            ?? { id: await uploadPlain(this.#api, await seal(key, json, new Uint8Array())), key: toBase64(key) }];
-    }
-
-    /** @param {Set<string>} files */
-    async #keepAttachments(files) {
-        const { attachments, leftOut } = this.state;
-        const first = await this.#send("attachments", [...files].reverse().filter((id) => !attachments.has(id)));
-        const back = new Set();
-        for (const id of first.full.length > 0 ? [] : first.missing) if (await this.#uploadCopy(id)) back.add(id);
-        const full = [...first.full, ...(await this.#send("attachments", [...back])).full];
-        const lost = first.missing.filter((id) => !back.has(id));
-        this.#isFull = full.length > 0;
-        this.state.attachments = files;
-        this.state.leftOut = [...leftOut.filter((id) => files.has(id)), ...lost, ...full];
-    }
-
-    /** @param {string} id Of an expired file, which this browser may still have. */
-    async #uploadCopy(id) {
-        const copy = await keptFile(bytesOfId(id));
-        return copy && uploadPlain(this.#api, new Uint8Array(await copy.arrayBuffer())).catch((error) => {
-            // A file that the server or its proxy refuses must not hold up the messages.
-            if (isPassing(error) && error.code !== "UNAVAILABLE") throw error;
-        });
-    }
-
-    /** @param {Uint8Array} sealed */
-    async saveHead(sealed) {
-        const [head, drop] = [await uploadPlain(this.#api, sealed), this.#isFull ? undefined : this.state.absorbed];
-        demand(await this.#api.patch("me/backup", { code: this.#code, head, drop }));
-        this.state.head = head;
-        if (drop) this.state.absorbed = undefined;
-    }
-
-    /** @param {BackupState} before It has the whole ids, with which the nodes delete files at once. */
-    async removeUnused(before) {
-        const needed = new Set([...uploadsOf(this.state), ...this.state.attachments].map(short));
-        const whole = new Map([...uploadsOf(before), ...before.attachments].map((id) => [short(id), id]));
-        await this.#send("remove", [...this.#listed].flatMap((id) => (needed.has(id) ? [] : whole.get(id) ?? id)));
-        for (const id of uploadsOf(before)) if (!needed.has(short(id))) await deleteFile(this.#api, bytesOfId(id));
-    }
-
-    /** @param {string} field @param {string[]} ids @returns {Promise<{ missing: string[], full: string[] }>} */
-    async #send(field, ids) {
-        const answers = [];
-        for (const some of inParts(ids, 100)) {
-            answers.push(await this.#api.patch("me/backup", { code: this.#code, [field]: some }));
-        }
-        return { missing: answers.flatMap(({ missing }) => missing), full: answers.flatMap(({ full }) => full) };
-    }
-}
-
-/** @param {{ missing: string[], full: string[] }} unkept */
-function demand({ missing, full }) {
-    if (full.length > 0) throw new Refusal("BACKUP_FULL", "the backup is full");
-    if (missing.length > 0) throw new Refusal("UNAVAILABLE", "the server has lost an upload");
+    return toBase64(utf8(JSON.stringify({ chats: savedChats(chats), language, shows, omits: await omissions() })));
 }

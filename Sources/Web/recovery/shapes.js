@@ -40,5 +40,7 @@ export const checkPart = checking(
 /** @type {(value: unknown) => import("./format.js").Head} */
 export const checkHead = checking(objectOf({
     savedAtMs: isTime, parts: listOf(objectOf({ id: isText })), contents: listOf(isBytes), accepted: listOf(isText),
-    apps: objectOf({}, { browser: jsonOf(objectOf({}, { chats: listOf(objectOf({ name: isText })) })) }),
-}, { identities: (all) => Object.values(all).every(isBytes) }));
+    apps: objectOf({}, { browser: jsonOf(objectOf({}, {
+        chats: listOf(objectOf({ name: isText })), omits: objectOf({}, { chats: listOf(isText) }),
+    })) }),
+}, { identities: (all) => Object.values(all).every(isBytes), unsavedFiles: Number.isSafeInteger }));

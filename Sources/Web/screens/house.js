@@ -57,7 +57,8 @@ export class House extends Pane {
         if (this.#banner.dataset.text === text) return;
         this.#banner.dataset.text = text;
         this.#banner.hidden = !text;
-        refill(this.#banner, text ? [icon(symbol, "s"), make("span", {}, text), next] : []);
+        refill(this.#banner, text ? [icon(symbol, "s"), make("span", {}, text),
+            this.home.isFull && button(t("Make room"), () => go("settings", "storage"), "text-btn"), next] : []);
     }
 
     #notice() {

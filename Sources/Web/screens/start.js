@@ -1,7 +1,6 @@
 import { forgetAccount, keepAccount, loadAccount, retireAccount } from "../account/account.js";
 import { ask, toast } from "../elements/dialogs.js";
 import { button } from "../elements/parts.js";
-import { forgetFiles } from "../files/file-cache.js";
 import { DatabaseClosed } from "../history/database.js";
 import { deleteLocalStores } from "../history/local-store.js";
 import { t } from "../languages/text.js";
@@ -124,8 +123,8 @@ function leave() {
  */
 async function forget(user, marks = ["password", "theft"]) {
     leave();
-    for (const name of ["recovery declined", "logins", ...marks]) localStorage.removeItem(`roost ${name}`);
-    await Promise.all([forgetAccount(user), deleteLocalStores(), forgetFiles()]);
+    for (const name of ["recovery declined", "backup room", "logins", ...marks]) localStorage.removeItem(`roost ${name}`);
+    await Promise.all([forgetAccount(user), deleteLocalStores(), caches.delete("files").catch(() => {})]);
 }
 
 /** @param {Account} account @param {Known} known */

@@ -78,15 +78,9 @@ export async function openClient(options) {
         Object.fromEntries(calls));
     return {
         ...commands,
-        // For the backup, which only pages load.
+        // For what only pages load.
         database, share,
-        /** @param {string} code As the new device shows it. */
-        async addDevice(code, withHistory = false) {
-            const added = await commands.addDevice(code);
-            if (!withHistory) return;
-            const { uploadFile } = await import("../files/upload.js");
-            await commands.sendHistory(added, await uploadFile(api, await database.exportHistory()));
-        },
+        showHistory: () => tabs.share({ type: "history" }),
         /**
          * The nodes tell the secret only once, so this device keeps it.
          *
@@ -117,7 +111,7 @@ export async function openClient(options) {
             if (chat && isBarred(chat.writers, user) && !isOpenToMembers(content)) {
                 throw new Refusal("NOT_AN_ADMIN", "only admins can write in this group");
             }
-            if (body.file && source) await database.keepSource(body.file.id, source);
+            if (body.file && source) await (await import("../files/copies.js")).keepSource(database, body.file, source);
             await database.addTask({ to, content });
             tabs.send({ tasks: true, hurry: true });
         },
@@ -130,8 +124,6 @@ export async function openClient(options) {
         },
         /** @param {import("../history/body.js").NamedFile} file */
         loadFile: async (file) => (await load("../files/requests.js")).loadFile(api, database, file, share),
-        /** @param {Uint8Array} id Of a file that this browser has sent. */
-        sourceOf: (id) => database.source(id),
         /** Asks the server what was read on other devices meanwhile. */
         async compareUnread() {
             const chats = await database.chats();
@@ -183,8 +175,6 @@ export async function openClient(options) {
         entry: (message) => database.entry(message),
         /** @type {Database["firstUnread"]} */
         firstUnread: (name) => database.firstUnread(name),
-        /** @type {Database["search"]} */
-        search: (...options) => database.search(...options),
         known: () => database.known(),
         /** @type {Database["know"]} */
         know: (...options) => database.know(...options),

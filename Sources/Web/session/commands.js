@@ -89,9 +89,9 @@ export class Commands {
         return (await load("./linking.js")).addDevice(this.#means, typed);
     }
 
-    /** @param {string} device One that was just added. @param {import("../history/body.js").NamedFile} file */
-    async sendHistory(device, file) {
-        return (await load("./linking.js")).sendHistory(this.#means, device, file);
+    /** @param {string} device Of this account. @param {import("../encryption/content.js").Content} content */
+    async tellDevice(device, content) {
+        return (await load("./linking.js")).tellDevice(this.#means, device, content);
     }
 
     /** @param {string} id @param {string} password */

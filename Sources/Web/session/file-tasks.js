@@ -2,6 +2,7 @@ import { Refusal } from "../api/api.js";
 import { compose } from "../device/sending.js";
 import { groupOf } from "../device/state.js";
 import { downloadFile } from "../files/download.js";
+import { forgetFile } from "../files/file-cache.js";
 import { answerFileRequest, releaseFile, tellOfMiss } from "../files/requests.js";
 import { deleteFile } from "../files/upload.js";
 
@@ -41,12 +42,13 @@ export async function runFileTask(means, key, task) {
     });
 }
 
-/** @param {Means} means @param {import("../history/body.js").NamedFile} file @returns {Promise<void>} */
+/** @param {Means} means @param {import("../history/body.js").NamedFile} file From release 0.7. */
 async function loadHistory({ api, database, report, share, fail }, file) {
     // This fails in a service worker, so the task stays for a page.
-    await import("../history/transfer.js");
+    const { readFormerHistory } = await import("../history/former-history.js");
     try {
-        report(await database.importHistory(await downloadFile(api, file)));
+        await readFormerHistory(database, `${file.id}`, await downloadFile(api, file), report);
+        await forgetFile(file.id);
         share({ type: "history" });
         // If this fails, the file ends by itself.
         await deleteFile(api, file.id).catch(fail);

@@ -34,7 +34,7 @@ export async function lead({ account, database, api, node, share, term, socket }
     /** @param {import("../history/store.js").Changed} changed */
     const report = (changed) => {
         const count = changed.entries.length + changed.gone.length + changed.chats.length;
-        if (count > 0) share({ type: "changed", ...changed });
+        if (count > 0 || changed.hasChores) share({ type: "changed", ...changed });
         if (changed.hasTasks) takeTasks();
         readers.note(changed.chats);
     };

@@ -86,11 +86,11 @@ export async function addDevice(means, typed) {
 /**
  * @param {Means} means
  * @param {string} device
- * @param {import("../history/body.js").NamedFile} file
+ * @param {import("../encryption/content.js").Content} content
  * @returns {Promise<void>}
  */
-export function sendHistory({ ask }, device, { id, key, size }) {
-    return ask((state) => writeToNew(state, BigInt(device), { type: "history", id, key, size: BigInt(size) }));
+export function tellDevice({ ask }, device, content) {
+    return ask((state) => writeToNew(state, BigInt(device), content));
 }
 
 /**

@@ -78,6 +78,7 @@ export function span(seconds) {
 export function size(bytes) {
     if (bytes < 1000) return t("{size} B", { size: bytes });
     const rounded = Number(Number(bytes).toPrecision(3));
+    if (rounded >= 1e9) return t("{size} GB", { size: rounded / 1e9 });
     return rounded < 1e6 ? t("{size} KB", { size: rounded / 1000 }) : t("{size} MB", { size: rounded / 1e6 });
 }
 
@@ -91,6 +92,7 @@ export function explain(error) {
         return reasons()[code] ?? detail ?? broadReasons()[code]
             ?? t("That did not work. Try again, or give this code to the people who run the server: {code}", { code });
     }
+    if (/** @type {Error} */ (error)?.name === "QuotaExceededError") return reasons().DEVICE_FULL;
     console.error(error);
     return t("That did not work. Load the page again, then try once more.");
 }

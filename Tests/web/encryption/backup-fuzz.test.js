@@ -1,5 +1,5 @@
 import { fromBase64, toBase64, utf8 } from "../../../Sources/Web/encryption/bytes.js";
-import { entriesOf, savedChats, savedOf } from "../../../Sources/Web/history/transfer.js";
+import { entryFrom, savedChats, savedOf } from "../../../Sources/Web/history/transfer.js";
 import { cut, merge, parse } from "../../../Sources/Web/recovery/format.js";
 import { checkHead, checkPart } from "../../../Sources/Web/recovery/shapes.js";
 import { holds, same, test } from "../suite.js";
@@ -40,10 +40,10 @@ function* taken(seed, check) {
 test("a fuzzed part of a backup is refused, or can be restored and saved again", async () => {
     for (const record of records) {
         for (const part of taken([record], checkPart)) {
-            const entries = entriesOf(merge([part, [record]]), "alice");
+            const entries = merge([part, [record]]).flatMap((one) => entryFrom(one, "alice") ?? []);
             const isShown = ({ chat = "", atMs = 1 / 0 }) => chat.at(0) && new Date(atMs).toJSON();
             holds(entries.every(isShown), JSON.stringify(part));
-            for await (const again of cut(entries.flatMap((entry) => savedOf(entry) ?? []))) checkPart(parse(again));
+            for (const again of cut(entries.flatMap((entry) => savedOf(entry) ?? []))) checkPart(parse(again));
         }
     }
 });

@@ -1,6 +1,6 @@
 import { fromBase64, toBase64, toHex, utf8 } from "../../../Sources/Web/encryption/bytes.js";
 import { appendAll, emptyChain, isSameDevice } from "../../../Sources/Web/encryption/chain.js";
-import { entriesOf, savedOf } from "../../../Sources/Web/history/transfer.js";
+import { entryFrom, savedOf } from "../../../Sources/Web/history/transfer.js";
 import { keysOf, readCode, setPassword } from "../../../Sources/Web/recovery/code.js";
 import { cut, merge, openHead, openHeadBy, parse } from "../../../Sources/Web/recovery/format.js";
 import { holds, same, test } from "../suite.js";
@@ -48,7 +48,7 @@ test("a deleted and a new message change one part of a backup each", async () =>
     const record = (/** @type {number} */ i) => ({ id: toBase64(Uint8Array.of(i >> 8, i)), chat: "bob" });
     const partsOf = async (/** @type {object[]} */ records) => {
         const parts = [];
-        for await (const part of cut(records)) parts.push(new TextDecoder().decode(part));
+        for (const part of cut(records)) parts.push(new TextDecoder().decode(part));
         return parts;
     };
     const records = Array.from({ length: 5000 }, (_, i) => record(i));
@@ -72,7 +72,7 @@ const opened = (records) => JSON.parse(JSON.stringify(records), (name, value) =>
 });
 
 test("each record of a backup is saved as it came", () => {
-    const entries = entriesOf(shared, "alice");
+    const entries = shared.flatMap((/** @type {any} */ one) => entryFrom(one, "alice") ?? []);
     same(opened(entries.map((entry) => savedOf(entry) ?? {})), opened(shared.slice(0, -2)));
     same(entries.slice(6, 8).map(({ type }) => type), ["gone", "lost"]);
 });

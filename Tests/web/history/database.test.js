@@ -2,9 +2,11 @@
 
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { states } from "../../../Sources/Web/encryption/report.js";
-import { answerFileRequest, tellOfMiss } from "../../../Sources/Web/files/requests.js";
+import { answerFileRequest, askForFile, tellOfMiss } from "../../../Sources/Web/files/requests.js";
 import { Database, DatabaseClosed } from "../../../Sources/Web/history/database.js";
+import { readFormerHistory, writeFormerHistory } from "../../../Sources/Web/history/former-history.js";
 import { openDatabase } from "../../../Sources/Web/history/schema.js";
+import { search } from "../../../Sources/Web/history/search.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
 import { completed, result } from "../../../Sources/Web/history/transaction.js";
 import { savedOf } from "../../../Sources/Web/history/transfer.js";
@@ -52,7 +54,7 @@ if (typeof document !== "undefined") {
         await Database.delete(account.user);
         const uses = [
             database.know("jonas", {}), database.known(), database.chats(), database.entry("AAAA"), database.trust(),
-            database.entries("jonas"), database.entriesWith(idOf(1)), database.keep("jonas", {}), database.search("a"),
+            database.entries("jonas"), database.entriesWith(idOf(1)), database.keep("jonas", {}), search(database, "a").next(),
             database.addTask({ forget: [] }), database.removeEnded(0), database.claim("1"), save(database, []),
         ];
         const reasons = await Promise.all(uses.map((use) => use.catch((error) => error)));
@@ -128,7 +130,7 @@ if (typeof document !== "undefined") {
         const saved = save(database, [received(1), received(2)]);
         let resume = () => {};
         database.interrupt(new Promise((resolve) => (resume = () => resolve(undefined))));
-        const searched = database.search("message");
+        const searched = database.entries("jonas");
         await save(other, [received(3)]);
         same(await texts(other), ["message 3"]);
         other.close();
@@ -276,7 +278,7 @@ if (typeof document !== "undefined") {
         await save(database, [received(5, { type: "waiting", text: "" })]);
         await database.save(new Map([["person sam", { isAccepted: true }]]), []);
         for (let i = 0; i < 2; i++) await database.retire();
-        same([...(await database.load()).keys()], ["kept", "person jo", "person sam"]);
+        same([...(await database.load()).keys()], ["person jo", "person sam"]);
         same((await database.entries("jonas")).map(({ refused, text, type }) => refused || text || type),
             ["message 1", "LOGGED_OUT", "lost", "event", "event"]);
     }));
@@ -286,13 +288,13 @@ if (typeof document !== "undefined") {
         let file = new Blob();
         await withDatabase(async (database) => {
             await save(database, messages);
-            file = await database.exportHistory();
+            file = await writeFormerHistory(database);
         });
         await withDatabase(async (database) => {
             await save(database, messages[1]);
             await database.retire();
             await save(database, messages[3]);
-            await database.importHistory(file);
+            await readFormerHistory(database, "file", file, () => {});
             same(await texts(database), [1, 2, 3, 4].map((n) => `message ${n}`));
         });
     });
@@ -303,8 +305,8 @@ if (typeof document !== "undefined") {
         const ask = (/** @type {string} */ from, { id: file } = mine) =>
             answerFileRequest(/** @type {any} */ (null), database, account, { file, from });
         same([(await ask("jonas"))?.gone, await ask("eve"), await ask("jonas", theirs)], [true, undefined, undefined]);
-        for (let i = 0; i < 2; i++) await database.change((changes) => changes.askForFile(theirs.id));
-        same((await database.tasks(0)).size, 1, "requests");
+        for (let i = 0; i < 2; i++) await askForFile(database, theirs.id);
+        same((await database.tasks(0)).size, 2, "requests to the author and to the own devices");
         const answer = { type: "file answer", id: theirs.id };
         await save(database, [received(3, { ...answer, gone: true }, { chat: "eve", author: "eve" })]);
         await save(database, [received(4, answer)]);
@@ -330,12 +332,12 @@ if (typeof document !== "undefined") {
         await withDatabase(async (database) => {
             await save(database, [received(1), received(2, { lifetimeS: 60 }), received(3), received(4)]);
             await save(database, [received(5, { type: "lifetime", lifetimeS: 60 })]);
-            file = await database.exportHistory();
+            file = await writeFormerHistory(database);
         });
         await withDatabase(async (database) => {
             await save(database, [received(4), received(6, { type: "history" })]);
             same((await database.tasks(0)).size, 0, "tasks after a history from somebody else");
-            for (let i = 0; i < 2; i++) await database.importHistory(file);
+            for (let i = 0; i < 2; i++) await readFormerHistory(database, "file", file, () => {});
             await save(database, [received(7, { type: "edit", about: idOf(3), text: "edited" })]);
             same([await texts(database), await unread(database)], [["message 1", "edited", "message 4"], [1]]);
             same((await database.chats())[0].lifetimeS, 60);
@@ -353,10 +355,10 @@ if (typeof document !== "undefined") {
                 await changes.amend(first.key, { loss });
                 await changes.amend(second.key, { loss: { reason: "restored", readers: [] } });
             });
-            file = await database.exportHistory();
+            file = await writeFormerHistory(database);
         });
         await withDatabase(async (database) => {
-            await database.importHistory(file);
+            await readFormerHistory(database, "file", file, () => {});
             const read = [{ upTo: 9, members: 3 }];
             const receipt = { group: chat, members: 3, delivered: read, read };
             await save(database, [{ type: "groupReceipt", receipt }]);
@@ -373,11 +375,11 @@ if (typeof document !== "undefined") {
         let file = new Blob();
         await withDatabase(async (database) => {
             await save(database, [received(2, {}, { chat, author: account.user })]);
-            file = await database.exportHistory();
+            file = await writeFormerHistory(database);
         });
         await withDatabase(async (database) => {
             await save(database, [received(3, {}, { chat }), reached(1)]);
-            await database.importHistory(file);
+            await readFormerHistory(database, "file", file, () => {});
             await save(database, [reached(3)]);
             same((await database.entries(chat))[0].tick, ticks.delivered);
         });

@@ -4,6 +4,7 @@
 import { Refusal } from "../../../Sources/Web/api/api.js";
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { states } from "../../../Sources/Web/encryption/report.js";
+import { askForFile } from "../../../Sources/Web/files/requests.js";
 import { Database } from "../../../Sources/Web/history/database.js";
 import { setWriters } from "../../../Sources/Web/history/new-writers.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
@@ -309,7 +310,7 @@ if (typeof document !== "undefined") {
             await save(...await device.updatesOf("dropped", "carol", ["carol", "4", "4"]));
             await save(...await device.updatesOf("dropped", "carol", ["carol", "6", "6"]));
             same([...(await database.tasks(device.lastTask))].length, 1, "the request goes again");
-            await database.change((all) => all.askForFile(id));
+            await askForFile(database, id);
             await write("carol", 8, { type: "file request", id });
             await save({ type: "refused", id: 8, code: "UNKNOWN_USER" });
             same((await database.entries("carol")).map(({ fileState }) => fileState), ["gone"]);

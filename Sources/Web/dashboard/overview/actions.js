@@ -1,6 +1,7 @@
 import { openDialog, openForm, toast } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
-import { action, selection } from "../../elements/parts.js";
+import { action } from "../../elements/parts.js";
+import { selection } from "../../elements/selection.js";
 import { list, span } from "../../wording/words.js";
 import { get, post } from "../admin.js";
 import { hint, into, load, prose, table } from "../parts.js";

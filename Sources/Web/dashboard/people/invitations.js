@@ -1,6 +1,7 @@
 import { openForm } from "../../elements/dialogs.js";
 import { icon, make } from "../../elements/make.js";
-import { action, button, choice, field, selection } from "../../elements/parts.js";
+import { action, button, choice, field } from "../../elements/parts.js";
+import { selection } from "../../elements/selection.js";
 import { list, span } from "../../wording/words.js";
 import { get, post } from "../admin.js";
 import { hint, into, load, nothing, prose, sheet, showLink } from "../parts.js";

@@ -1,6 +1,7 @@
 import { openForm } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
-import { button, selection } from "../../elements/parts.js";
+import { button } from "../../elements/parts.js";
+import { selection } from "../../elements/selection.js";
 import { get, post } from "../admin.js";
 import { hint, into, load, nothing, sheet } from "../parts.js";
 import { moment, number } from "../units.js";

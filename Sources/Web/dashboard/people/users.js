@@ -1,4 +1,4 @@
-import { fillIn } from "../../elements/dialogs.js";
+import { fillIn } from "../../elements/fill-in.js";
 import { egg, icon, instead, make, refill } from "../../elements/make.js";
 import { button } from "../../elements/parts.js";
 import { AdminRefusal, get, post } from "../admin.js";

@@ -1,6 +1,7 @@
 import { openForm } from "../../elements/dialogs.js";
 import { make, refill } from "../../elements/make.js";
-import { field, selection } from "../../elements/parts.js";
+import { field } from "../../elements/parts.js";
+import { selection } from "../../elements/selection.js";
 import { isOneEmoji } from "../../history/writers.js";
 import { t } from "../../languages/text.js";
 import { emojiButtons, mostUsed } from "./emoji.js";

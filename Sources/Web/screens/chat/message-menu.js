@@ -195,7 +195,7 @@ export class MessageMenu {
         this.#repeating.add(key);
         try {
             // What has lost the message may have lost its file too.
-            const source = file && (await client.sourceOf(file.id) ?? await client.loadFile(file));
+            const source = file && await client.loadFile(file);
             await sendCopy(this.#home, entry, chat, source, isForwarded);
             await client.remove(entry);
         } catch (error) {

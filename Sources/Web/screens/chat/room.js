@@ -1,4 +1,5 @@
 import { egg, fill, follow, icon, make, refill, tool } from "../../elements/make.js";
+import { readPoll } from "../../history/poll.js";
 import { isolate, number, t, tCount } from "../../languages/text.js";
 import { lastSeen } from "../../wording/last-seen.js";
 import { pathTo, route } from "../../wording/route.js";
@@ -208,9 +209,8 @@ export class Room extends Pane {
         this.draw();
         for (const { key } of added) this.#messages.querySelector(`[data-key="${key}"]`)?.classList.add("fresh");
         const fromOthers = added.filter(({ author, type }) => author !== this.home.user && type !== "event");
-        // An upload can end at any time, and must not skip unread messages.
-        const isOwn = added.some(({ id }) => id !== undefined) && !this.home.chats.get(this.name)?.unread;
-        if (isOwn) void this.#toLatest();
+        // The composer jumps by itself. An upload can end at any time, and must not.
+        if (added.some(({ id, text }) => id !== undefined && readPoll(text))) void this.#toLatest();
         else if (!this.#isAtEnd) this.#missed += fromOthers.length;
         this.#say(fromOthers);
         this.#scrolled();

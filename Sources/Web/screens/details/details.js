@@ -1,6 +1,8 @@
-import { ask, copy, fillIn, toast } from "../../elements/dialogs.js";
+import { ask, copy, toast } from "../../elements/dialogs.js";
+import { fillIn } from "../../elements/fill-in.js";
 import { egg, fill, make, refill, tool } from "../../elements/make.js";
-import { action, choice, person, section, selection } from "../../elements/parts.js";
+import { action, choice, person, section } from "../../elements/parts.js";
+import { selection } from "../../elements/selection.js";
 import { isolate, t, tCount } from "../../languages/text.js";
 import { readNames } from "../../typing/people.js";
 import { go, pathTo } from "../../wording/route.js";

@@ -17,6 +17,8 @@ export class Backups {
     #nextAtMs = 0;
     /** Why nothing is saved. */
     problem = "";
+    /** @type {import("../../recovery/saving.js").Shortage | undefined} */
+    room;
 
     /** @param {import("./home.js").Home} home */
     constructor(home) {
@@ -46,12 +48,10 @@ export class Backups {
         });
     }
 
-    async save(checksFiles = false) {
-        const beginMs = performance.now();
-        this.#nextAtMs = beginMs + pauseMs;
-        await (await import("../../recovery/saving.js")).backUp(this.#home, checksFiles);
-        // Each backup reads the whole history.
-        this.#nextAtMs += Math.min(10 * (performance.now() - beginMs), pauseMaxMs);
+    /** @param {boolean} [checksFiles] @param {import("../../recovery/saving.js").Progress} [progress] */
+    async save(checksFiles, progress) {
+        this.#nextAtMs = performance.now() + pauseMs;
+        this.room = await (await import("../../recovery/saving.js")).backUp(this.#home, checksFiles, progress);
         this.dismiss();
     }
 

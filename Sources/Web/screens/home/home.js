@@ -4,6 +4,7 @@ import { ticks } from "../../history/ticks.js";
 import { isBarred } from "../../history/writers.js";
 import { openClient } from "../../session/client.js";
 import { Names } from "../../wording/names.js";
+import { reasonOf } from "../../wording/words.js";
 import { Backups } from "./backups.js";
 import { DraftFiles } from "./draft-files.js";
 import { Notifier } from "./notifier.js";
@@ -80,6 +81,7 @@ export class Home extends EventTarget {
     isAway = false;
     /** Why the connection has ended for good. */
     problem = "";
+    isFull = false;
     /** After `deleteAccount` in this tab: whether the server has deleted everything. */
     deletion = Promise.resolve(true);
     client = /** @type {Client} */ (/** @type {unknown} */ (undefined));
@@ -123,6 +125,8 @@ export class Home extends EventTarget {
         addEventListener("storage", () => this.note(), { signal: this.#closed.signal });
         /** @type {import("./uploads.js").Uploads | undefined} It loads with a chat, or for a stored upload. */
         this.uploads = undefined;
+        /** @type {import("./upkeep.js").Upkeep | undefined} It loads with the first chore. */
+        this.upkeep = undefined;
         this.draftFiles = new DraftFiles(this);
         this.#end = end;
         this.#setOnline(false);
@@ -158,9 +162,10 @@ export class Home extends EventTarget {
         return this.#closed.signal.aborted;
     }
 
-    /** @param {string} problem */
+    /** @param {string} problem A text, or `DEVICE_FULL`. */
     stop(problem) {
-        this.problem = problem;
+        this.isFull = problem === "DEVICE_FULL";
+        this.problem = this.isFull ? reasonOf(problem) : problem;
         this.note();
     }
 
@@ -171,8 +176,6 @@ export class Home extends EventTarget {
 
     /** The server then ends the connection, and that empties the storage in all tabs. */
     async logOut() {
-        const { code, devices } = this.client.trust;
-        if (code && `${devices}` === this.account.device) await this.backups.save(true);
         localStorage.setItem(leaving, this.account.device);
         try {
             await this.client.logOut();
@@ -303,6 +306,13 @@ export class Home extends EventTarget {
         await code?.uploadsOf(this).resume();
     }
 
+    async #doChores() {
+        // They stay stored if the code does not load.
+        if (this.upkeep || await this.client.database.hasChores()) {
+            (await import("./upkeep.js").catch(() => undefined))?.upkeepOf(this).wake();
+        }
+    }
+
     async #refreshBlocks() {
         this.#blocked = (await this.api.get("blocks")).blocked;
         this.note();
@@ -423,6 +433,7 @@ export class Home extends EventTarget {
             if ((isGroup(chat) && (event || note)) || refused || loss || isBack) this.#meet(chat, true);
             if (event?.event === "newIdentity") this.#meet(author, true);
         }
+        if (changed.hasChores) void this.#doChores();
         this.dispatchEvent(new CustomEvent("entries", { detail: changed }));
         this.note();
     }
@@ -471,6 +482,7 @@ export class Home extends EventTarget {
     async #catchUp() {
         void this.notifier.subscribe();
         void this.#resumeUploads();
+        void this.#doChores();
         try {
             const [me] = await Promise.all([
                 this.api.get("me"), this.client.compareUnread(), this.refreshRequests(), this.#refreshBlocks(),

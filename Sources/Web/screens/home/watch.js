@@ -15,7 +15,7 @@ const newLoginsMax = 16;
  * @property {number} [loginAtMs] When the latest login was found.
  */
 
-/** @param {"logins" | "password" | "theft"} name What all tabs share. */
+/** @param {"backup room" | "logins" | "password" | "theft"} name What all tabs share. */
 export const stored = (name) => JSON.parse(localStorage.getItem(`roost ${name}`) ?? "{}");
 
 /** Learns from the nodes of new passwords, logins, devices and recovery codes. */

@@ -7,7 +7,8 @@ import { stored } from "../home/watch.js";
 /**
  * With `about`, a card is drawn again for the next thing of its kind.
  *
- * @typedef {{ key: string, text: string, yes: Answer, no: Answer, other?: Answer, about?: unknown }} Card
+ * @typedef {{ key: string, text: string, yes?: Answer, no?: Answer, other?: Answer, about?: unknown,
+ *     part?: number }} Card
  */
 
 /** @type {typeof import("./warnings.js") | undefined} It loads with the first warning. */
@@ -24,7 +25,7 @@ export function* cardsOf(home) {
     if (warnings) yield* warnings.warningsOf(home);
     else if (watch.isPasswordNew || watch.known.newLogins?.length || trust.newDevices.length || trust.isCodeNew
         || trust.isCodeUnknown || trust.isRestoreNew || home.backups.problem || home.endingDevices.length
-        || watch.isCodeEnded || stored("theft").sinceMs) {
+        || home.backups.room || watch.isCodeEnded || stored("theft").sinceMs) {
         // A browser may remember that an address has failed. The next change tries again.
         return void import("./warnings.js").catch(() => import(`./warnings.js#${Date.now()}`)).then((loaded) => {
             warnings = loaded;
@@ -42,6 +43,6 @@ export function* cardsOf(home) {
 }
 
 /** @param {Card} card */
-export const drawCard = ({ key, text, yes, no, other }) => make("section", { class: "card" }, make("h2", {}, key),
-    make("p", {}, text),
-    make("div", { class: "btns" }, button(...yes, "btn main"), button(...no), other && button(...other)));
+export const drawCard = ({ key, text, yes, no, other, part }) => make("section", { class: "card" }, make("h2", {}, key),
+    part !== undefined && make("progress", { value: part, "aria-label": key }), make("p", {}, text),
+    make("div", { class: "btns" }, yes && button(...yes, "btn main"), no && button(...no), other && button(...other)));

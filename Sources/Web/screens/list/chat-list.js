@@ -63,7 +63,7 @@ export class ChatList extends Pane {
             this.#me.setAttribute("aria-label", label);
             this.#me.replaceChildren(egg(home.user, title, "s"));
         }
-        follow(this.#card, [...cardsOf(home)].slice(0, 1), drawCard);
+        follow(this.#card, [cardsOf(home), home.upkeep?.cards ?? []].flatMap(([first]) => first ?? []), drawCard);
         const [place, open] = route();
         const request = (/** @type {string} */ name, /** @type {string} */ sentAtMs) => ({
             key: `request ${name}`, path: pathTo("request", name), name,

@@ -1,4 +1,5 @@
 import { egg, fill, follow, icon, make, picture, tool } from "../../elements/make.js";
+import { search } from "../../history/search.js";
 import { t } from "../../languages/text.js";
 import { fold, matcher, wordsOf } from "../../typing/search.js";
 import { pathTo } from "../../wording/route.js";
@@ -7,6 +8,7 @@ import { preview } from "../home/sentences.js";
 import { Pane } from "../pane.js";
 
 const pauseMs = 150;
+const foundMax = 50;
 /** More words and spaces than a row can show. */
 const partsMax = 80;
 
@@ -15,6 +17,9 @@ export class Search extends Pane {
     /** @type {import("../../history/entry.js").Entry[]} */
     #found = [];
     #text = "";
+    #isComplete = true;
+    /** Rises with each letter, which ends the search that is on its way. */
+    #runs = 0;
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #timer;
     #field = make("input", { type: "search", autocomplete: "off" });
@@ -36,6 +41,7 @@ export class Search extends Pane {
                     make("span", { class: "sr" }, t("Search chats and messages")), this.#field)),
             this.#results, this.#none);
         this.listen(this.#field, "input", () => {
+            this.#runs++;
             clearTimeout(this.#timer);
             this.#timer = setTimeout(() => this.#search(), pauseMs);
         });
@@ -43,12 +49,20 @@ export class Search extends Pane {
     }
 
     async #search() {
-        const text = this.#field.value.trim();
-        const found = text ? await this.home.client.search(text) : [];
-        if (text !== this.#field.value.trim()) return;
-        this.#text = text;
-        this.#found = found;
-        this.draw();
+        const [text, { database }] = [this.#field.value.trim(), this.home.client];
+        const run = ++this.#runs;
+        /** @type {import("../../history/entry.js").Entry[]} */
+        const found = [];
+        const show = (/** @type {boolean} */ isComplete) => {
+            [this.#text, this.#found, this.#isComplete] = [text, found.slice(0, foundMax), isComplete];
+            this.draw();
+        };
+        for await (const more of search(database, text, this.name || undefined)) {
+            if (run !== this.#runs || this.isGone) return;
+            if (found.push(...more) >= foundMax) break;
+            if (more.length > 0) show(false);
+        }
+        if (run === this.#runs) show(true);
     }
 
     draw() {
@@ -66,7 +80,7 @@ export class Search extends Pane {
         for (const rows of [this.#chats, this.#messages]) {
             /** @type {HTMLElement} */ (rows.previousElementSibling).hidden = rows.childElementCount === 0;
         }
-        const isEmpty = Boolean(wanted) && chats.length + messages.length === 0;
+        const isEmpty = Boolean(wanted) && this.#isComplete && chats.length + messages.length === 0;
         this.#none.hidden = !isEmpty;
         this.#results.hidden = isEmpty;
         this.#title.textContent = t("No “{text}” here", { text: this.#text });

@@ -1,4 +1,4 @@
-import { t } from "../../languages/text.js";
+import { t, tCount } from "../../languages/text.js";
 import { go } from "../../wording/route.js";
 import { clock, deviceTitle, fullDate, list } from "../../wording/words.js";
 import { stored } from "../home/watch.js";
@@ -7,6 +7,12 @@ import { endTakingBack } from "../theft/progress.js";
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {import("./cards.js").Answer} Answer */
 /** @typedef {Generator<import("./cards.js").Card>} Cards */
+
+const reminderPauseMs = 7 * 24 * 3600_000;
+
+/** @param {number} count @returns {string} */
+export const unsavedSentence = (count) =>
+    tCount(count, "{count} file is not in your backup.", "{count} files are not in your backup.");
 
 const toDevices = () => go("settings", "devices");
 const toGuide = () => go("settings", "theft");
@@ -76,6 +82,20 @@ export function* warningsOf(home) {
         yield {
             key: t("Your chats are not being saved"), text: backups.problem,
             yes: recovery, no: [t("Close"), () => backups.dismiss()],
+        };
+    }
+    const shortage = backups.room && (backups.room.unsaved > 0 ? "full" : "short");
+    const seen = stored("backup room");
+    if (shortage && !(seen.shortage === shortage && Date.now() < seen.atMs + reminderPauseMs)) {
+        const later = () => {
+            localStorage.setItem("roost backup room", JSON.stringify({ shortage, atMs: Date.now() }));
+            home.note();
+        };
+        const advice = t("Leave out videos or chats, or ask the people who run this server for more room.");
+        yield {
+            key: shortage === "full" ? t("Your backup lacks files") : t("Your backup is nearly full"),
+            text: shortage === "full" ? `${unsavedSentence(Number(backups.room?.unsaved))} ${advice}` : advice,
+            yes: recovery, no: [t("Later"), later],
         };
     }
     if (client.trust.isRestoreNew) {

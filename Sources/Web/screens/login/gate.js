@@ -1,7 +1,8 @@
 import { loadAccount } from "../../account/account.js";
 import { leaveForProvider } from "../../account/sign-on.js";
 import { Api, Refusal } from "../../api/api.js";
-import { fillIn, toast } from "../../elements/dialogs.js";
+import { toast } from "../../elements/dialogs.js";
+import { fillIn } from "../../elements/fill-in.js";
 import { fill, icon, instead, logo, make } from "../../elements/make.js";
 import { button, field } from "../../elements/parts.js";
 import { t, tParts } from "../../languages/text.js";

@@ -4,7 +4,7 @@ import { isRarePicture } from "../../files/description.js";
 import { isVisual, kindOf } from "../../files/kinds.js";
 import { isPassing } from "../../files/upload.js";
 import { t } from "../../languages/text.js";
-import { reasonOf, size } from "../../wording/words.js";
+import { size } from "../../wording/words.js";
 import { keyOf, loadFile, loadPicture, nameOf, previewBlob, save, showProblem, Unreadable } from "./file-loading.js";
 import { drawSentSound } from "./sound.js";
 
@@ -57,8 +57,8 @@ export function drawFile(home, item) {
         return act().catch((error) => showProblem(problem, error));
     };
     // A request and its answer draw the message again. The attempt also finds out whether an answer can still come.
-    if (item.fileState === "gone") problem.append(reasonOf("MEDIA_GONE"));
-    if (item.fileState === "asked" && !isLoadedAtOnce(file)) void attempt(() => loadFile(home, file));
+    const isMissing = item.fileState === "asked" || item.fileState === "gone";
+    if (isMissing && !isLoadedAtOnce(file)) void attempt(() => loadFile(home, file));
     if (isTile(file)) return make("div", {}, drawTile(home, item, attempt, problem), problem);
     const click = () => attempt(() => save(home, file));
     const kind = kindOf(file);

@@ -70,6 +70,7 @@ export class BackupChoice {
             this.#skipsDamage = isOn;
         },
     });
+    #status = make("p", { class: "hint", role: "status" });
     #chosen;
 
     /** @param {Backup[]} lost Without the old code. @param {Backup[]} offered To be read. */
@@ -95,17 +96,25 @@ export class BackupChoice {
                     t("Do not keep the chats of a stolen device: they may be forged.")),
                 without,
             ] : []),
-            offered.length > 0 && this.#rest,
+            offered.length > 0 && this.#rest, this.#status,
         ];
     }
 
     /** @template T @param {(selection: import("../../recovery/restoring.js").Selection) => Promise<T>} read */
     read(read) {
         const oldCode = this.#oldCode.value.trim();
-        return read({ devices: [...this.#chosen], oldCode, skipsDamage: this.#skipsDamage }).catch((error) => {
+        /** @type {import("../../recovery/reading.js").Progress} */
+        const progress = (step, done, all) => {
+            const percent = Math.floor((100 * done) / all);
+            this.#status.textContent = step === "loading" ? t("Loading your chats: {percent} %", { percent })
+                : t("Storing your chats: {percent} %", { percent });
+        };
+        progress("loading", 0, 1);
+        const devices = [...this.#chosen];
+        return read({ devices, oldCode, skipsDamage: this.#skipsDamage, progress }).catch((error) => {
             if (error.code === "BACKUP_DAMAGED") this.#rest.hidden = false;
             throw error;
-        });
+        }).finally(() => this.#status.replaceChildren());
     }
 
     /** @param {Home} home */

@@ -1,10 +1,8 @@
-import { ask } from "../../elements/dialogs.js";
 import { icon, make } from "../../elements/make.js";
-import { action, choice, section, selection } from "../../elements/parts.js";
-import { forgetFiles } from "../../files/file-cache.js";
+import { action, choice, section } from "../../elements/parts.js";
+import { selection } from "../../elements/selection.js";
 import { preferences } from "../../history/local-store.js";
 import { t } from "../../languages/text.js";
-import { size } from "../../wording/words.js";
 import { howToInstall, isIosBrowser } from "../platform.js";
 
 // The pages of settings that concern only this browser.
@@ -53,26 +51,14 @@ export async function notificationsPage(notifier, reload) {
 }
 
 /** @param {() => void} reload */
-export async function storagePage(reload) {
+export async function drawPersistence(reload) {
     const { storage } = navigator;
-    const [{ usage = 0 }, isKept] = await Promise.all([storage.estimate(), storage.persisted()]);
     const keep = () => storage.persist().then(reload);
-    const free = async () => {
-        const answer = await ask({
-            title: t("Delete the copies?"), keep: t("Keep them"),
-            choices: [{ value: "free", text: t("Delete"), isBad: true }],
-            text: t("Roost loads a photo or file again when you look at it, if the server or its sender still has it."),
-        });
-        if (answer) await forgetFiles().then(reload);
-    };
-    return [
-        section(t("{size} in this browser", { size: size(usage) }), isKept ? [
-            fact("shield", t("Your browser keeps Roost"), t("It has agreed to delete nothing by itself.")),
-        ] : [
-            fact("alert", t("Your browser may clear Roost"),
-                `${t("That can happen when space runs out, or after a week without a visit.")} ${keeping}`),
-            action({ symbol: "shield", text: t("Ask the browser to keep it"), act: keep }),
-        ], t("Your messages are only on your devices. The server keeps no copy of what it has delivered.")),
-        section("", [action({ symbol: "trash", text: t("Delete the copies of photos and files"), act: free })]),
+    return await storage.persisted() ? [
+        fact("shield", t("Your browser keeps Roost"), t("It has agreed to delete nothing by itself.")),
+    ] : [
+        fact("alert", t("Your browser may clear Roost"),
+            `${t("That can happen when space runs out, or after a week without a visit.")} ${keeping}`),
+        action({ symbol: "shield", text: t("Ask the browser to keep it"), act: keep }),
     ];
 }

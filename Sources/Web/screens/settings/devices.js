@@ -1,10 +1,12 @@
 import { drawSteps, scanner } from "../../elements/codes.js";
 import { openForm, toast } from "../../elements/dialogs.js";
-import { icon, make } from "../../elements/make.js";
-import { button, choice, field, section } from "../../elements/parts.js";
+import { follow, icon, make } from "../../elements/make.js";
+import { action, button, choice, field, section } from "../../elements/parts.js";
 import { isRecoveryCode } from "../../encryption/chain.js";
 import { t, tParts } from "../../languages/text.js";
 import { deviceTitle, explain, fullDate } from "../../wording/words.js";
+import { upkeepOf } from "../home/upkeep.js";
+import { drawCard } from "../list/cards.js";
 import { askPassword, codeInput } from "../login/proof.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
@@ -20,10 +22,18 @@ export async function devicesPage(home, reload) {
     /** @type {{ devices: Device[] }} */
     const { devices } = await home.api.get("devices");
     const chain = home.client.trust.devices;
+    /** @type {Device[]} */
     const reading = chain.map((device) => devices.find((known) => known.device === device) ?? { device });
     const waiting = devices.filter(({ device }) => !chain.includes(device) && !isRecoveryCode(device));
     const row = (/** @type {Device} */ device) => drawDevice(home, device, reload);
+    const browsers = reading.filter(({ device, name }) =>
+        device !== home.account.device && symbolOf(name) !== "terminal");
+    const copy = (/** @type {Device} */ { device, name }) => action({
+        symbol: symbolOf(name), text: t("To {name}", { name: deviceTitle(name) }),
+        act: () => upkeepOf(home).handOver(device).catch((error) => toast(explain(error))),
+    });
     return [
+        drawTransfers(home),
         section(t("These read your messages"), reading.map(row),
             t("A device that stays away for a month is removed, so that nothing waits for it for ever.")),
         waiting.length > 0 && section(t("These wait to be added"), waiting.map(row),
@@ -31,7 +41,22 @@ export async function devicesPage(home, reload) {
             + "your password and remove it.")),
         make("div", { class: "set" },
             button([icon("plus", "s"), t("Add a device")], () => addDevice(home), "btn main")),
+        browsers.length > 0 && section(t("Copy my chats"), browsers.map(copy),
+            t("The other device takes the messages and files that it lacks. Then both compare their counts.")),
     ];
+}
+
+const symbolOf = (name = "") =>
+    (/phone|android|ipad/i.test(name) ? "phone" : /roost|terminal/i.test(name) ? "terminal" : "laptop");
+
+/** @param {Home} home On a phone, this page hides the list of chats with its cards. */
+function drawTransfers(home) {
+    const cards = make("div");
+    const draw = () => follow(cards, [...upkeepOf(home).cards].slice(0, 1), drawCard);
+    const redraw = () => (cards.isConnected ? draw() : home.removeEventListener("change", redraw));
+    draw();
+    setTimeout(() => home.addEventListener("change", redraw));
+    return cards;
 }
 
 /** @param {Home} home @param {Device} device @param {() => void} reload */
@@ -39,9 +64,8 @@ function drawDevice(home, { device, name = "", addedAtMs, current }, reload) {
     const title = deviceTitle(name);
     const since = addedAtMs ? t("since {date}", { date: fullDate(Number(addedAtMs)) })
         : t("The server does not list it. Remove it.");
-    const symbol = /phone|android|ipad/i.test(name) ? "phone" : /roost|terminal/i.test(name) ? "terminal" : "laptop";
     const click = () => askToRemove(home, device, title, reload).catch((error) => toast(explain(error)));
-    return make("div", { class: "row" }, icon(symbol),
+    return make("div", { class: "row" }, icon(symbolOf(name)),
         make("span", { class: "grow" }, current ? t("This browser") : title,
             make("span", { class: "hint" }, current && name ? `${title} · ${since}` : since)),
         home.client.trust.newDevices.includes(device) && make("span", { class: "count" }, t("New")),
@@ -55,8 +79,11 @@ async function askToRemove(home, device, name, reload) {
     const { BackupChoice, backupsIfKnown } = await import("./backup-choice.js");
     const all = await backupsIfKnown(home);
     const backups = new BackupChoice(all.filter((one) => one.device === device && one.needsOldCode));
+    const isSending = (await upkeepOf(home).takingOver.open())
+        .some((transfer) => transfer.device === device && transfer.state !== "done");
+    const warning = isSending && make("p", { class: "hint no" }, t("Its chats have not all arrived here yet."));
     await askPassword(home.api, {
-        title: t("Remove {name}?", { name }), deed: t("Remove"), more: backups.content,
+        title: t("Remove {name}?", { name }), deed: t("Remove"), more: [warning, ...backups.content],
         text: t("It is logged out for good, and cannot read what is written from now on."),
         act: (password) => backups.takeOver(home).then(() => home.client.removeDevice(device, password))
             .then(() => home.watch.knowLogins([device])).then(reload),
@@ -80,6 +107,10 @@ function addDevice(home) {
                 t("The new device will read all your messages. Add only one that is in your own "
                 + "hands. Nobody from Roost will ever ask you for this.")),
         ],
-        save: () => home.client.addDevice(code.value, withHistory).then(() => toast(t("Device added"))),
+        async save() {
+            const device = await home.client.addDevice(code.value);
+            toast(t("Device added"));
+            if (withHistory) await upkeepOf(home).handOver(device);
+        },
     });
 }

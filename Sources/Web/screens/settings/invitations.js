@@ -1,7 +1,8 @@
 import { drawQrCode } from "../../elements/codes.js";
 import { openDialog, openForm, toast } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
-import { action, button, section, selection } from "../../elements/parts.js";
+import { action, button, section } from "../../elements/parts.js";
+import { selection } from "../../elements/selection.js";
 import { qrBytesMax } from "../../elements/qr-code.js";
 import { t, tCount } from "../../languages/text.js";
 import { fullDate } from "../../wording/words.js";

@@ -6,11 +6,11 @@ import { t, tCount } from "../../languages/text.js";
 import { createCode } from "../../recovery/code.js";
 import { adoptCode } from "../../recovery/entries.js";
 import { recover } from "../../recovery/restoring.js";
-import { backupState } from "../../recovery/saving.js";
-import { clock, explain, fullDate, size } from "../../wording/words.js";
+import { clock, explain, fullDate } from "../../wording/words.js";
 import { askPassword, longCodeInput, signOnOf } from "../login/proof.js";
 import { saveAs } from "../media/file-loading.js";
 import { BackupChoice, backupsOf, drawDeletion, drawWaiting } from "./backup-choice.js";
+import { drawBackup, save } from "./backup-section.js";
 import { choosePassword, confirmCode } from "./code-proof.js";
 import { askForOldChats } from "./old-chats.js";
 
@@ -50,26 +50,6 @@ export async function recoveryPage(home, reload) {
     ];
 }
 
-/** @param {Home} home @param {() => void} reload */
-async function drawBackup(home, reload) {
-    const [{ savedAtMs, leftOut, code }, used] = [await backupState(home.client), await home.api.get("me/backup")];
-    const line = (/** @type {string} */ name, /** @type {string} */ value) => make("div", { class: "row" },
-        make("span", { class: "grow" }, name, make("span", { class: "hint" }, value)));
-    const saved = savedAtMs && code === home.client.trust.code
-        ? t("{date}, {time}", { date: fullDate(savedAtMs), time: clock(savedAtMs) }) : t("Nothing yet");
-    return section(t("Backup"), [
-        line(t("Last change saved"), saved),
-        line(t("Room on the server"), t("{used} of {all}", { used: size(used.bytes), all: size(used.bytesMax) })),
-        action({ symbol: "again", text: t("Back up now"), act: () => save(home, reload) }),
-    ], leftOut.length === 0 ? t("Roost saves by itself while it is open.")
-        : tCount(leftOut.length, "{count} file is not in the backup: it had expired, or there was no room.",
-            "{count} files are not in the backup: they had expired, or there was no room."));
-}
-
-/** @param {Home} home @param {() => void} reload */
-const save = (home, reload) =>
-    home.backups.save(true).then(() => t("Your chats are saved"), explain).then(toast).then(reload);
-
 /**
  * The code counts only after the person has kept it, so closing the window loses nothing.
  *
@@ -107,7 +87,7 @@ export async function showNewCode(home, all, reload, isAfterTheft) {
         act: async (password) => {
             await backups.takeOver(home);
             await adoptCode(home, code, password);
-            await save(home, reload);
+            await save(home, status).then(reload);
         },
     });
 }
@@ -119,7 +99,6 @@ export async function askForCode(home, typed = "") {
     const code = longCodeInput();
     code.value = typed;
     const choices = { removesOthers: true };
-    const status = make("p", { class: "hint", role: "status" });
     openForm({
         title: t("Bring back your chats"), deed: t("Bring them back"),
         content: [
@@ -128,27 +107,28 @@ export async function askForCode(home, typed = "") {
                 text: t("Log out my other devices"), hint: t("Otherwise a lost one goes on getting your messages."),
                 isOn: true, change: (removesOthers) => Object.assign(choices, { removesOthers }),
             }),
-            ...backups.content, status,
+            ...backups.content,
         ],
-        save: async () => {
-            status.textContent = t("Loading your chats…");
-            try {
-                tellResult(await backups.read((selection) => recover(home, code.value, { ...selection, ...choices })));
-            } finally {
-                status.textContent = "";
-            }
-        },
+        save: () => backups.read((chosen) => recover(home, code.value, { ...chosen, ...choices })).then(tellResult),
     });
     if (!typed) code.focus();
 }
 
-/** @param {{ savedAtMs?: number, count: number }} result */
-function tellResult({ savedAtMs, count }) {
+/** @param {Awaited<ReturnType<typeof recover>>} result */
+function tellResult({ savedAtMs, count, missing, unsavedFiles }) {
     const lines = savedAtMs ? [
         tCount(count, "{count} message is back.", "{count} messages are back."),
         t("The backup is from {date}, {time}. If you chatted much later, the server has given you an older one.",
             { date: fullDate(savedAtMs), time: clock(savedAtMs) }),
     ] : [t("The server has no usable backup of your chats. Tell the people who run it.")];
+    if (missing > 0) {
+        lines.push(tCount(missing, "{count} message of the backup cannot be read here.",
+            "{count} messages of the backup cannot be read here."));
+    }
+    if (unsavedFiles > 0) {
+        lines.push(tCount(unsavedFiles, "{count} file was not in the backup. Others in its chat may still have it.",
+            "{count} files were not in the backup. Others in their chats may still have them."));
+    }
     lines.push(t("Messages that came meanwhile appear as soon as their senders are online."));
     lines.push(t("If chats are missing, choose “Bring back lost chats” in Settings, Recovery."));
     const dialog = openDialog(t("Your account is back"), ...lines.map((line) => make("p", { class: "soft" }, line)),

@@ -1,11 +1,12 @@
-import { fillIn } from "../../elements/dialogs.js";
+import { fillIn } from "../../elements/fill-in.js";
 import { egg, fill, make, picture, refill } from "../../elements/make.js";
-import { action, choice, head, person, section, selection } from "../../elements/parts.js";
+import { action, choice, head, person, section } from "../../elements/parts.js";
+import { selection } from "../../elements/selection.js";
 import { t } from "../../languages/text.js";
 import { typedEmail, typedMobile } from "../list/finding.js";
 import { askPassword, changePassword, connectProvider, signOnOf } from "../login/proof.js";
 import { Pane } from "../pane.js";
-import { notificationsPage, storagePage } from "./browser-settings.js";
+import { notificationsPage } from "./browser-settings.js";
 import { devicesPage } from "./devices.js";
 import { invitationsPage } from "./invitations.js";
 import { portraitButtons } from "./portrait-choice.js";
@@ -57,7 +58,7 @@ export class SettingsPage extends Pane {
             case "recovery": return (await import("./recovery.js")).recoveryPage(this.home, reload);
             case "theft": return (await import("../theft/guide.js")).theftPage(this.home, reload);
             case "notifications": return notificationsPage(notifier, reload);
-            case "storage": return storagePage(reload);
+            case "storage": return (await import("./storage.js")).storagePage(this.home, reload);
             case "blocked": return [this.#blocked((await api.get("blocks")).blocked)];
             default: return [];
         }

@@ -1,8 +1,7 @@
-import { ask } from "../../elements/dialogs.js";
 import { fill, icon, make } from "../../elements/make.js";
 import { head } from "../../elements/parts.js";
 import { t } from "../../languages/text.js";
-import { go, pathTo, route } from "../../wording/route.js";
+import { pathTo, route } from "../../wording/route.js";
 import { Pane } from "../pane.js";
 import { chooseLanguage } from "./language.js";
 
@@ -27,7 +26,8 @@ export class Settings extends Pane {
     begin() {
         const language = make("button", { class: "row", type: "button", click: chooseLanguage },
             icon("globe"), make("span", { class: "grow" }, t("Language")));
-        const leave = make("button", { class: "row", type: "button", click: () => this.#leave() },
+        const click = () => this.attempt(async () => (await import("./logout.js")).askToLogOut(this.home));
+        const leave = make("button", { class: "row", type: "button", click },
             icon("leave", "flip"), make("span", { class: "grow" }, t("Log out")));
         fill(this, { class: "pane list", role: "navigation", "aria-label": t("Settings") },
             head(t("Settings"), { href: "#/", label: t("Back to chats") }), this.alert,
@@ -45,26 +45,6 @@ export class Settings extends Pane {
             if (link.hash === pathTo("settings", open)) link.setAttribute("aria-current", "page");
             else link.removeAttribute("aria-current");
         }
-    }
-
-    async #leave() {
-        const answer = await ask(this.home.client.trust.devices.length > 1 ? {
-            title: t("Log out of this browser?"),
-            text: this.home.client.trust.isCodeUnknown
-                ? t("This browser has not saved for the present recovery code. Messages that only it has are lost, "
-                    + "also from its backup.")
-                : t("Your messages are deleted here. They stay on your other devices."),
-            keep: t("Stay"), choices: [{ value: "leave", text: t("Log out"), isBad: true }],
-        } : {
-            title: t("Log out of your only device?"), keep: t("Stay"),
-            text: this.home.client.trust.code
-                ? t("Your messages are deleted here. You need your recovery code to get them back.")
-                : t("Your messages are deleted for good. At your next login you begin with a new identity, and your "
-                + "contacts are told. To keep your identity, stay logged in or add another device first."),
-            choices: [{ value: "add", text: t("Add a device") }, { value: "leave", text: t("Log out"), isBad: true }],
-        });
-        if (answer === "add") go("settings", "devices");
-        if (answer === "leave") await this.attempt(() => this.home.logOut());
     }
 }
 

@@ -35,7 +35,9 @@ package struct NameRelease: Sendable {
             case .markReleased:
                 let last: WallTime = try await access.releaseTime(of: name) ?? 0
                 let mark: ReleaseMark = ReleaseMark(time: last).next(at: WallClock.now)
-                try await write(mark.encode(), to: user.part(kind))
+                try await write(to: user.part(kind)) {
+                    ReleaseMark(stored: $0)?.time ?? 0 < mark.time ? mark.encode() : $0
+                }
                 try await access.registers.noteRelease(of: name, at: mark.time)
             case .makeStranger:
                 knew += try await everybody.mapSideBySide { try await makeStranger(to: $0) }.count { $0 }
@@ -46,12 +48,12 @@ package struct NameRelease: Sendable {
                 // A page is stored before the keys count it.
                 let pages: Int = try await KeyAccess(registers: access.registers).keys(of: name)?.pagesMax ?? 0
                 for page in 0..<min(pages + 1, Limits.chainEntriesMax / ChainPage.entryCount) {
-                    try await write([], to: user.chainPage(page))
+                    try await write(to: user.chainPage(page))
                 }
             case .empty:
-                try await write([], to: user.part(kind))
+                try await write(to: user.part(kind))
             case .emptyLast:
-                try await write([], to: user)
+                try await write(to: user)
             }
         }
         return knew
@@ -67,14 +69,11 @@ package struct NameRelease: Sendable {
     }
 
     /// The check between the read and the swap keeps a second, slower release away from the next holder's data.
-    /// The release of another name can change this one's lists meanwhile, so a refused swap begins again.
-    private func write(_ value: [UInt8], to address: Address, attempts: Int = 8) async throws(Denial) {
-        let old: [UInt8] = try await access.registers.perform(.read(address)).value()
-        guard old != value else { return }
-        try await check()
-        let answer = await access.registers.carryOut(.change(address, .replace(old, with: value)))
-        if case .refused = answer, attempts > 1 { return try await write(value, to: address, attempts: attempts - 1) }
-        _ = try answer.value { _ in .changedMeanwhile }
+    private func write(to address: Address, _ value: ([UInt8]) -> [UInt8] = { _ in [] }) async throws {
+        _ = try await access.registers.update(address) { old in
+            if old != value(old) { try await check() }
+            return value(old)
+        }
     }
 }
 

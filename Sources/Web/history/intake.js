@@ -1,0 +1,185 @@
+import { isPlaceholder } from "./entry.js";
+import { result } from "./transaction.js";
+import { entryFrom } from "./transfer.js";
+import { deletionsKey, voidSheets } from "./upkeep.js";
+import { goneKey } from "./witness.js";
+
+/** @typedef {import("./changes.js").Changes} Changes */
+/** @typedef {import("./database.js").Database} Database */
+/** @typedef {import("./entry.js").Entry} Entry */
+/** @typedef {import("./transfer.js").Saved} Saved */
+
+/**
+ * @typedef {object} Progress It is stored with each batch.
+ * @property {number} batches
+ * @property {number} present How many of their messages are here, or were deleted here.
+ * @property {number} added How many of those are new.
+ * @property {number} anchor The key of the last new entry.
+ */
+
+/**
+ * @typedef {object} Job
+ * @property {string} name The same name must mean the same batches.
+ * @property {"backup" | "transfer"} source A backup also brings back what was deleted on this device only.
+ * @property {boolean} [undeletes] No deletion counts, except that of another author with its line.
+ */
+
+export const batchSize = 500;
+
+/** Adds the records of a backup or a transfer that the history lacks, in batches. After a break it goes on. */
+export class Intake {
+    /** @type {Progress} */
+    progress = { batches: 0, present: 0, added: 0, anchor: 0 };
+    /** @type {Set<string>} Records without an id are told apart by their chat and time. */
+    #times = new Set();
+    #database;
+    #job;
+
+    /** @param {Database} database @param {Job} job */
+    constructor(database, job) {
+        this.#database = database;
+        this.#job = job;
+    }
+
+    /** @param {Database} database @param {Job} job @returns {Promise<Intake>} */
+    static async open(database, job) {
+        const intake = new Intake(database, job);
+        const stored = await database.read("payloads", (payloads) => result(payloads.get(["intake", job.name])));
+        intake.progress = stored ?? intake.progress;
+        for await (const { chat, atMs, type, message, lifetimeS } of database.everyEntry()) {
+            if (type !== "text" || !message || lifetimeS) intake.#times.add(`${chat} ${atMs}`);
+        }
+        return intake;
+    }
+
+    /** @param {Saved[]} records The next batch. @returns {Promise<import("./store.js").Changed>} */
+    async add(records) {
+        let next = this.progress;
+        const changed = await this.#database.change(async (changes, transaction) => {
+            next = await this.#add(changes, transaction, records);
+            transaction.objectStore("payloads").put(next, ["intake", this.#job.name]);
+        });
+        this.progress = next;
+        return changed;
+    }
+
+    /** @param {(changes: Changes, transaction: IDBTransaction) => Promise<void>} [act] Shares the last transaction. */
+    end(act) {
+        return this.#database.change(async (changes, transaction) => {
+            await act?.(changes, transaction);
+            transaction.objectStore("payloads").delete(["intake", this.#job.name]);
+            changes.store.addChore(["index", "texts"]);
+        }, "strict");
+    }
+
+    /** @param {Changes} changes @param {IDBTransaction} transaction @param {Saved[]} records */
+    async #add(changes, transaction, records) {
+        const [table, payloads] = [transaction.objectStore("entries"), transaction.objectStore("payloads")];
+        const progress = { ...this.progress, batches: this.progress.batches + 1 };
+        const places = new Places(table, progress.anchor);
+        const known = await Promise.all(records.map(async ({ id, had, chat }) => {
+            const message = id ?? had;
+            if (!message) return [];
+            return Promise.all([chat ? result(table.index("message").getAll(message)) : [],
+                result(payloads.get(goneKey(message)))]);
+        }));
+        /** @type {Entry[]} */
+        const added = [];
+        const seen = new Set();
+        for (const [i, record] of records.entries()) {
+            const [named = [], gone] = known[i];
+            if (this.#job.source === "backup") this.#note(payloads, record, gone);
+            const entry = entryFrom(record, this.#database.user);
+            if (!entry) continue;
+            if (record.content) progress.present++;
+            const name = entry.message && `${entry.chat} ${entry.message} ${entry.author}`;
+            const same = named.find((one) => one.chat === entry.chat && one.author === entry.author);
+            if (seen.has(name) || !await this.#lacks(changes, entry, same, gone)) continue;
+            if (name) seen.add(name);
+            if (record.content) progress.added++;
+            if (gone && record.content) for (const key of [goneKey(`${record.id}`), deletionsKey]) payloads.delete(key);
+            if (same) {
+                if (entry.unread && !same.unread) (await changes.store.chat(entry.chat)).unread++;
+                await changes.store.put({ ...same, ...entry });
+                await changes.marks.confirmOpened(entry.chat, entry.message ?? "");
+            } else added.push({ ...entry, key: await places.next(entry.atMs) });
+        }
+        await insert(changes, transaction, added);
+        return { ...progress, anchor: places.anchor };
+    }
+
+    /** @param {IDBObjectStore} payloads @param {Saved} record @param {unknown} gone */
+    #note(payloads, { id, had, chat, author }, gone) {
+        if (id) payloads.put("restored", chat ? `${chat} ${id} ${author}` : goneKey(id));
+        else if (had && !chat && !gone) payloads.put("here", goneKey(had));
+        if (!chat) payloads.delete(deletionsKey);
+    }
+
+    /**
+     * @param {Changes} changes
+     * @param {Omit<Entry, "key">} entry
+     * @param {Entry | undefined} same
+     * @param {unknown} gone
+     */
+    async #lacks({ store }, entry, same, gone) {
+        const { source, undeletes } = this.#job;
+        if (!undeletes && gone && (gone !== "here" || source === "transfer")) return false;
+        if (!undeletes && entry.atMs <= ((await store.chat(entry.chat)).erasedUpToMs ?? -Infinity)) return false;
+        if (!same) return (entry.type === "text" && entry.message) || !this.#times.has(`${entry.chat} ${entry.atMs}`);
+        const isBack = undeletes && same.type === "gone" && same.author === this.#database.user;
+        return entry.type === "text" && (isPlaceholder(same) || isBack);
+    }
+}
+
+/**
+ * The screens hear only of the conversations, because these entries are no news.
+ *
+ * @param {Changes} changes
+ * @param {IDBTransaction} transaction
+ * @param {Entry[]} added
+ */
+async function insert(changes, transaction, added) {
+    const [table, payloads] = [transaction.objectStore("entries"), transaction.objectStore("payloads")];
+    for (const entry of added) {
+        table.add(entry);
+        if (entry.file) changes.store.addChore(["file", entry.file.id]);
+        const chat = await changes.store.chat(entry.chat);
+        if (!chat.last || chat.last.key < entry.key) chat.last = entry;
+        if (entry.unread) chat.unread++;
+        // The next receipt looks for the own messages again.
+        if (entry.tick) chat.ticking = undefined;
+    }
+    await voidSheets(payloads, added.map(({ key }) => key));
+    // An edit or a deletion can come while its message is on its way.
+    const early = new Set(await result(payloads.index("endsAtMs").getAllKeys()));
+    for (const { chat, message } of added) {
+        if (early.has(`${chat} ${message}`)) await changes.messages.applyEarly(`${chat} ${message}`);
+    }
+}
+
+/** Gives new entries rising keys, between those that are here, by their time. Whole numbers stay free for arrivals. */
+class Places {
+    /** @type {Entry[] | undefined} Those behind the anchor, as far as they were read. */
+    #ahead;
+    #table;
+
+    /** @param {IDBObjectStore} table @param {number} anchor */
+    constructor(table, anchor) {
+        this.#table = table;
+        this.anchor = anchor;
+    }
+
+    /** @param {number} atMs @returns {Promise<number>} */
+    async next(atMs) {
+        for (;;) {
+            this.#ahead ??= await result(this.#table.getAll(IDBKeyRange.lowerBound(this.anchor, true), 50));
+            const [following] = this.#ahead ?? [];
+            const end = Math.min(following?.key ?? Infinity, Math.floor(this.anchor) + 1);
+            // Small steps leave room for millions, and for later intakes between them.
+            const key = this.anchor + Math.max((end - this.anchor) * 2 ** -20, this.anchor * 2 ** -51);
+            if (key < end && !(following?.atMs < atMs)) return (this.anchor = key);
+            this.anchor = this.#ahead?.shift()?.key ?? end;
+            if (this.#ahead?.length === 0) this.#ahead = undefined;
+        }
+    }
+}

@@ -1,0 +1,37 @@
+import { result } from "./transaction.js";
+
+// What a change of the history leaves to be done later: see "Upkeep" on the page about the clients. Both kinds of
+// records are in `payloads`, where earlier releases ignore them.
+
+/** @param {...IDBValidKey} prefix @returns {IDBKeyRange} */
+export const below = (...prefix) => IDBKeyRange.bound(prefix, [...prefix, []]);
+
+/** The names of the backup's parts with deletions, while those have not changed. */
+export const deletionsKey = ["sheet", -1];
+
+/**
+ * The stamp tells a page that its chore was added again while it worked.
+ *
+ * @param {IDBObjectStore} payloads
+ * @param {IDBValidKey[]} name Its kind, and what it concerns.
+ * @param {object} [fields]
+ * @returns {void}
+ */
+export function addChore(payloads, name, fields) {
+    payloads.put({ ...fields, stamp: Math.random() }, ["chore", ...name]);
+}
+
+/**
+ * Deletes the sheets that sum up one of these entries. The key of a sheet is `["sheet", last, after, kind]`.
+ *
+ * @param {IDBObjectStore} payloads
+ * @param {number[]} keys
+ * @returns {Promise<void>}
+ */
+export async function voidSheets(payloads, keys) {
+    if (keys.length === 0) return;
+    const range = IDBKeyRange.bound(["sheet", keys.reduce((a, b) => Math.min(a, b))], ["sheet", []]);
+    for (const sheet of /** @type {number[][]} */ (await result(payloads.getAllKeys(range)))) {
+        if (keys.some((key) => sheet[2] < key && key <= sheet[1])) payloads.delete(sheet);
+    }
+}

@@ -1,0 +1,69 @@
+import { ask, openDialog } from "../../elements/dialogs.js";
+import { make } from "../../elements/make.js";
+import { t } from "../../languages/text.js";
+import { go } from "../../wording/route.js";
+import { fullDate } from "../../wording/words.js";
+import { upkeepOf } from "../home/upkeep.js";
+import { shares, totals } from "../list/status-cards.js";
+import { unsavedSentence } from "../list/warnings.js";
+import { saveAll } from "./backup-section.js";
+
+// A logout deletes the chats in this browser. Before that, the person learns what is known to be elsewhere.
+
+/** @typedef {import("../home/home.js").Home} Home */
+
+const leave = { value: "leave", text: t("Log out"), isBad: true };
+
+/** @param {Home} home @returns {Promise<void>} */
+export async function askToLogOut(home) {
+    const answer = await (home.client.trust.devices.length > 1 ? askBesideOthers(home) : askAlone(home));
+    if (answer === "leave") await home.logOut();
+    else if (answer) go("settings", answer);
+}
+
+/** @param {Home} home @returns {Promise<string>} */
+async function askBesideOthers(home) {
+    const { handingOver } = upkeepOf(home);
+    const [transfer] = await handingOver.open();
+    const [confirmed] = (await handingOver.confirmations()).sort((a, b) => b.atMs - a.atMs);
+    const text = transfer ? [
+        t("Your chats are still on their way to your other device. What has not arrived is lost if you log out now."),
+        transfer.isUploaded && shares(transfer.report ?? { messages: 0, files: 0 }, transfer),
+    ] : confirmed ? [
+        t("Your messages are deleted here. On {date}, your other device has confirmed that it has them all.",
+            { date: fullDate(confirmed.atMs) }),
+        totals(confirmed),
+    ] : [
+        t("Your messages and files are deleted here. Your other devices may lack the older ones. To be sure, copy "
+            + "your chats first."),
+    ];
+    const unsaved = home.client.trust.isCodeUnknown && t("This browser has not saved for the present recovery code. "
+        + "Messages that only it has are lost, also from its backup.");
+    return ask({
+        title: t("Log out of this browser?"), text: [...text, unsaved].filter(Boolean).join(" "), keep: t("Stay"),
+        choices: transfer ? [leave] : [{ value: "devices", text: t("Copy my chats") }, leave],
+    });
+}
+
+/** @param {Home} home @returns {Promise<string>} */
+async function askAlone(home) {
+    const { code } = home.client.trust;
+    const answer = await ask({
+        title: t("Log out of your only device?"), keep: t("Stay"),
+        text: code ? t("Your messages are deleted here. You need your recovery code to get them back.")
+            : t("Your messages are deleted for good. At your next login you begin with a new identity, and your "
+            + "contacts are told. To keep your identity, stay logged in or add another device first."),
+        choices: [{ value: "devices", text: t("Add a device") }, leave],
+    });
+    if (answer !== "leave" || !code) return answer;
+    const status = make("p", { class: "hint", role: "status" });
+    const dialog = openDialog(t("Saving your chats"), status);
+    const count = await saveAll(home, status).then((unsaved) => (dialog.open ? unsaved : undefined))
+        .finally(() => dialog.close());
+    if (count === undefined) return "";
+    return count === 0 ? answer : ask({
+        title: t("Your backup lacks files"), keep: t("Stay"),
+        text: `${unsavedSentence(count)} ${t("A logout deletes what may be their last copy.")}`,
+        choices: [{ value: "recovery", text: t("Recovery") }, leave],
+    });
+}
