@@ -14,6 +14,7 @@ import "./history/calls.test.js";
 import "./history/entry.test.js";
 import "./history/database.test.js";
 import "./history/scenarios.test.js";
+import "./history/upkeep.test.js";
 import "./screens/languages.test.js";
 import "./history/texts.test.js";
 import "./screens/links.test.js";

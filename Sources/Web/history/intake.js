@@ -161,6 +161,7 @@ async function insert(changes, transaction, added) {
 class Places {
     /** @type {Entry[] | undefined} Those behind the anchor, as far as they were read. */
     #ahead;
+    #anchorMs = NaN;
     #table;
 
     /** @param {IDBObjectStore} table @param {number} anchor */
@@ -175,10 +176,14 @@ class Places {
             this.#ahead ??= await result(this.#table.getAll(IDBKeyRange.lowerBound(this.anchor, true), 50));
             const [following] = this.#ahead ?? [];
             const end = Math.min(following?.key ?? Infinity, Math.floor(this.anchor) + 1);
-            // Small steps leave room for millions, and for later intakes between them.
-            const key = this.anchor + Math.max((end - this.anchor) * 2 ** -20, this.anchor * 2 ** -51);
-            if (key < end && !(following?.atMs < atMs)) return (this.anchor = key);
-            this.anchor = this.#ahead?.shift()?.key ?? end;
+            // The step follows the time, and leaves room for millions and for later intakes between them.
+            const part = Math.min((atMs - this.#anchorMs) / (following?.atMs - this.#anchorMs), 1) / 4;
+            const step = (end - this.anchor) * Math.max(part || 0, 2 ** -20);
+            const key = this.anchor + Math.max(step, this.anchor * 2 ** -51);
+            const fits = key < end && !(following?.atMs < atMs);
+            [this.anchor, this.#anchorMs] = fits ? [key, atMs] : [following?.key ?? end, following?.atMs];
+            if (fits) return key;
+            this.#ahead?.shift();
             if (this.#ahead?.length === 0) this.#ahead = undefined;
         }
     }

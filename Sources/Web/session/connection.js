@@ -175,8 +175,7 @@ export class Connection {
             this.#alarm = setTimeout(() => this.do(() => device.wake()), waitMs);
         } catch (error) {
             // The memory is now ahead of the store. To go on could use a key twice, or acknowledge a lost message.
-            const text = /** @type {Error} */ (error)?.name === "QuotaExceededError" ? "DEVICE_FULL"
-                : t("The messages could not be saved: {error}", { error: `${error}` });
+            const text = t("The messages could not be saved: {error}", { error: `${error}` });
             if (!this.#isClosed) tell({ type: "stop", code: 0, text });
             void this.close();
         } finally {

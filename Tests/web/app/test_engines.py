@@ -1,6 +1,6 @@
 """What must work in every engine. These scenarios run in Chromium and in WebKit: see plain.py for their means."""
 
-from . import photos
+from . import photos, years
 from .world import same
 
 SHOWS_PHOTO = "document.querySelector('.photo img')?.naturalWidth === 80"
@@ -92,3 +92,30 @@ def test_random_bytes_that_begin_with_zero_give_keys(world):
         const seed = keys.signingSecret({ bytes: () => secret(draws.shift()) });
         return [`${one}` === `${other}`, (await keys.signingPublic(seed)).length];
     }"""), [True, 32])
+
+
+def test_a_change_of_phones_and_a_recovery_keep_every_message_and_file(world):
+    old, jonas = world.person("mira"), world.person("jonas")
+    years.fill(old, [jonas.name], 1200, 6)
+    years.rest(old)
+    history = years.summary(old)
+    same(history[:2], [1200, 6])
+    years.expire(world, old)
+
+    new = years.link(old, world.visit(old.name))
+    new.see(".card", "All your chats have arrived")
+    old.see(".card", "Messages: 1,200. Files: 6.")
+    years.log_out(old, "has confirmed that it has them all")
+    years.check_kept(new, history)
+
+    years.expire(world, new)
+    code = years.show_code(new)
+    years.use_code(new)
+    new.see(".toast", "Your chats are saved")
+    new.page.goto("about:blank")
+    third = world.visit(old.name).log_in()
+    years.type_code_after_login(third, code)
+    third.see("dialog", "1,200 messages are back")
+    third.see(".app")
+    years.rest(third)
+    years.check_kept(third, history)

@@ -3,7 +3,7 @@
 import io
 import wave
 
-from . import films, photos, playing
+from . import films, photos, playing, years
 from .photos import Image
 from .review import review
 from .world import HERE, PHONE, Terminal, same
@@ -198,6 +198,7 @@ def test_a_photo_comes_by_itself_after_an_outage(world):
 
 def test_a_video_plays_in_parts(world):
     mira, jonas = world.pair(has_worker=True)
+    years.load_on_demand(mira)
     path = world.folder / "noise.webm"
     seconds = films.write(path, 6_000_000)
     jonas.attach(path)

@@ -5,6 +5,7 @@ import signal
 
 import pytest
 
+from . import years
 from .world import nodes, same, until
 
 
@@ -108,6 +109,7 @@ def test_every_node_restarts_during_a_conversation(world):
 
 def test_an_expired_file_comes_back_from_its_sender(world):
     mira, jonas = world.pair()
+    years.load_on_demand(jonas)
     mira.attach({"name": "plan.txt", "mimeType": "text/plain", "buffer": b"soup at eight"})
     mira.say("")
     jonas.see(".file", "plan.txt")

@@ -5,11 +5,10 @@ import unittest.mock
 
 import pytest
 
-from harness.marionette import Firefox
-
 from . import films, playing
-from .plain import FIND, PlainPage, PlainTab
-from .webkit import ELEMENT, ENVIRONMENT, KEYS, WebKitPage, WebKitWorld
+from .firefox import FirefoxPage
+from .plain import PlainTab
+from .webkit import ENVIRONMENT, WebKitPage, WebKitWorld
 from .world import HERE, World, until
 
 pytestmark = [pytest.mark.long, pytest.mark.alone, pytest.mark.needs(
@@ -17,34 +16,6 @@ pytestmark = [pytest.mark.long, pytest.mark.alone, pytest.mark.needs(
     "xvfb")]
 
 VIDEO_BYTES = 80_000_000
-PREFERENCES = {
-    "network.proxy.type": 0, "network.manage-offline-status": False, "network.dns.disabled": True,
-    "media.navigator.streams.fake": True, "media.navigator.permission.disabled": True}
-
-
-class FirefoxPage(PlainPage):
-    def __init__(self, folder):
-        self.firefox = Firefox(folder, PREFERENCES)
-        super().__init__(self.firefox.process)
-
-    def open(self):
-        self.firefox.connect()
-
-    def evaluate(self, expression, argument=None):
-        script = f"const value = ({expression}); return typeof value === 'function' ? value(arguments[0]) : value"
-        return self.firefox.command("WebDriver:ExecuteScript", script=script, args=[argument])["value"]
-
-    def goto(self, url):
-        self.firefox.command("WebDriver:Navigate", url=url)
-        self.watch()
-
-    def press(self, key):
-        strokes = [{"type": kind, "value": KEYS[key]} for kind in ("keyDown", "keyUp")]
-        self.firefox.command("WebDriver:PerformActions", actions=[{"type": "key", "id": "keys", "actions": strokes}])
-
-    def click(self, selector, text=None):
-        found = until(selector, lambda: self.evaluate(FIND, [selector, text]))
-        self.firefox.command("WebDriver:ElementClick", id=found[-1][ELEMENT])
 
 
 class MixedWorld(WebKitWorld):

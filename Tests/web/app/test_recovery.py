@@ -12,6 +12,7 @@ from operators.test_identities import OlderBackup
 
 from .review import review
 from .world import PASSWORD, Terminal, nodes, same, until
+from .years import act, show_code, use_code
 
 NEW_PASSWORD = "battery staple"
 OTHER_CODE = "async () => (await import('/recovery/code.js')).createCode()"
@@ -38,11 +39,6 @@ await backUp({ client: home.client, api: {
 return (await parts()).filter((id) => lost.includes(id)).length"""
 
 
-def act(tab, body, value=None):
-    return tab.page.evaluate(
-        f"async (value) => {{ const {{ home }} = document.querySelector('.app'); {body} }}", value)
-
-
 def save(tab):
     act(tab, "await home.backups.save()")
     return tab.api("GET", "me/backup")
@@ -52,16 +48,9 @@ def refusal(tab, *request):
     return act(tab, "return home.api.request(...value).then(() => '', ({ code }) => code)", list(request))
 
 
-def show_code(tab, row="Make a code"):
-    tab.go("settings/recovery")
-    tab.click(".room .row", row)
-    return " ".join(tab.see("dialog .digits").inner_text().split())
-
-
 def make_code(tab, row="Make a code"):
     code = show_code(tab, row)
-    tab.page.check("#kept")
-    tab.enter_password()
+    use_code(tab)
     tab.see_no("dialog")
     return code
 
@@ -429,7 +418,7 @@ def test_a_backup_is_bounded_and_survives_a_restore_of_the_server(world):
             mira.see_no(".tray li")
         until("both files", lambda: [entry[2] >= 2 for entry in act(mira, HISTORY, mira.name)] == [True, True])
         code = make_code(mira)
-        mira.see(".hint", "1 file is not in the backup")
+        mira.see(".hint", "1 file is not in your backup")
         # From here on, only the backup holds its files.
         act(mira, """const { head, parts, attachments } = await home.client.database.backupState();
             for (const id of [head, ...[...parts.values()].map(({ id }) => id), ...attachments]) {

@@ -144,7 +144,7 @@ class World(contextlib.ExitStack):
 
     def delete_file(self, uploader, file):
         """An upload and a deletion wait for two owners, and the third one serves what it has."""
-        until("all copies of the file", lambda: len(nodes.copies(self.nodes, file)) == 3)
+        until("all copies of the file", lambda: len(nodes.copies(self.nodes, file)) == min(3, len(self.nodes)))
         uploader.api("DELETE", f"media/{file}")
         until("no copy of the file", lambda: not nodes.copies(self.nodes, file))
 

@@ -162,10 +162,10 @@ export class Home extends EventTarget {
         return this.#closed.signal.aborted;
     }
 
-    /** @param {string} problem A text, or `DEVICE_FULL`. */
+    /** @param {string} problem */
     stop(problem) {
-        this.isFull = problem === "DEVICE_FULL";
-        this.problem = this.isFull ? reasonOf(problem) : problem;
+        this.isFull = problem.includes("QuotaExceededError");
+        this.problem = this.isFull ? reasonOf("DEVICE_FULL") : problem;
         this.note();
     }
 

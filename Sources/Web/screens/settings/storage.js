@@ -109,13 +109,13 @@ async function manage(home, { name, files }) {
         ],
     });
     if (answer === "chat") await deleteChat(home, name);
+    // On a full device the keeper does not run, and the note below fits only afterwards.
+    for (const { id } of answer === "chat" || answer === "files" ? kept : []) {
+        if ((await client.database.entriesWith(id)).some(({ chat }) => answer === "chat" || chat !== name)) continue;
+        await forgetFile(id);
+        await forgetSource(client.database, id);
+    }
     if (answer === "files") {
-        // A full device takes the note only afterwards.
-        for (const { id } of kept) {
-            if ((await client.database.entriesWith(id)).some(({ chat }) => chat !== name)) continue;
-            await forgetFile(id);
-            await forgetSource(client.database, id);
-        }
         await client.keep(name, { freedUpToMs: files.reduce((latest, { atMs }) => Math.max(latest, atMs), 0) });
     }
     if (answer === "load") {

@@ -1,0 +1,91 @@
+// The sheets of the search, and the intake of records. Node has no database, so this runs only in browsers.
+
+import { toBase64, u64, utf8 } from "../../../Sources/Web/encryption/bytes.js";
+import { Database } from "../../../Sources/Web/history/database.js";
+import { Intake } from "../../../Sources/Web/history/intake.js";
+import { search, writeSheets } from "../../../Sources/Web/history/search.js";
+import { spansOf } from "../../../Sources/Web/history/sheets.js";
+import { result } from "../../../Sources/Web/history/transaction.js";
+import { same, test } from "../suite.js";
+
+const account = { user: "mira", device: "7" };
+const idOf = (/** @type {number} */ n) => Uint8Array.of(...u64(0n), ...u64(BigInt(n)));
+/** @param {number} n */
+const placeOf = (n) => ({ chat: n % 2 ? "jonas" : "ada", author: n % 2 ? "jonas" : "ada", atMs: n });
+/** @param {number} n */
+const recordOf = (n) =>
+    ({ ...placeOf(n), id: toBase64(idOf(n)), content: toBase64(utf8(`{"type":"text","text":"Egg ${n}!"}`)) });
+const upTo = (/** @type {number} */ count) => Array.from({ length: count }, (_, i) => i + 1);
+
+/** @param {Database} database @param {number} n @param {object} [content] */
+const arrive = (database, n, content = { type: "text", text: `Egg ${n}!` }) => database.save(new Map(),
+    [{ type: "message", message: /** @type {any} */ ({ ...placeOf(n), message: toBase64(idOf(n)), content }) }]);
+
+/** @param {Database} database @param {number[]} numbers */
+async function take(database, numbers) {
+    const intake = await Intake.open(database, { name: "test", source: "transfer" });
+    await intake.add(numbers.map(recordOf));
+    await intake.end();
+    return intake.progress;
+}
+
+/** @param {Database} database @param {string} query @param {string} [chat] */
+async function found(database, query, chat) {
+    const times = [];
+    for await (const entries of search(database, query, chat)) times.push(...entries.map(({ atMs }) => atMs));
+    return times;
+}
+
+/** @param {string} name @param {(database: Database) => Promise<void>} act */
+const withDatabase = (name, act) => test(name, async () => {
+    await Database.delete(account.user);
+    const database = await Database.open(account);
+    await act(database).finally(() => database.close());
+});
+
+if (globalThis.indexedDB) {
+    withDatabase("a search finds the same with sheets, and no sheet keeps a changed text", async (database) => {
+        await take(database, upTo(1200));
+        const queries = () => Promise.all([found(database, "77! EGG"), found(database, "110", "ada")]);
+        const before = await queries();
+        same(before.map(({ length }) => length), [12, 7]);
+        await writeSheets(database);
+        same((await spansOf(database, "search")).map(({ isGap }) => !!isGap), [false, false, true]);
+        same(await queries(), before);
+
+        await arrive(database, 2001, { type: "edit", about: idOf(77), text: "Quince" });
+        await arrive(database, 2003, { type: "deletion", about: idOf(777) });
+        const stored = JSON.stringify(await database.read("payloads", (payloads) => result(payloads.getAll())));
+        same([/EGG (77|777)!/.test(stored), await found(database, "quince")], [false, [77]]);
+    });
+
+    withDatabase("a leader of release 0.7 voids all sheets", async (database) => {
+        await database.claim("first");
+        await take(database, upTo(600));
+        await writeSheets(database);
+        await database.claim("second");
+        same((await spansOf(database, "search")).length, 2);
+        await database.write("records", (records) => records.put({ term: "older" }, "leader"));
+        await database.claim("third");
+        same((await spansOf(database, "search")).length, 1);
+    });
+
+    withDatabase("each intake adds what is lacking at its time, however often", async (database) => {
+        for (const n of [64, 300]) await arrive(database, n);
+        for (const step of [128, 32, 16, 8, 4, 2, 1]) await take(database, upTo(256).filter((n) => n % step === 0));
+        const { present, added } = await take(database, upTo(256));
+        await arrive(database, 301);
+        same([present, added], [256, 0]);
+        same((await found(database, "egg")).reverse(), [...upTo(256), 300, 301]);
+    });
+
+    withDatabase("a transfer obeys what has happened while it was on its way", async (database) => {
+        await arrive(database, 101, { type: "deletion", about: idOf(1) });
+        await arrive(database, 103, { type: "edit", about: idOf(3), text: "Quince" });
+        await arrive(database, 100, { type: "erasure" });
+        await arrive(database, 5);
+        await database.remove((await database.entries("jonas"))[0]);
+        same((await take(database, upTo(5))).present, 5);
+        same([await found(database, "egg"), await found(database, "quince")], [[], [3]]);
+    });
+}
