@@ -124,8 +124,8 @@ def play(world, count):
     for number in range(6):
         years.fill(third, chats, 1, 0, start=count + 1 + number)
         backups.append(cpu_of(world, "third", lambda: years.act(third, "await home.backups.save()")))
-    typed, opened = zip(*(search_costs(world, third) for _ in range(3)))
-    return figures | dict(zip(TARGETS, map(statistics.median, [backups[1:], typed, opened])))
+    typed, opened = zip(*(search_costs(world, third) for _ in range(3)), strict=True)
+    return figures | dict(zip(TARGETS, map(statistics.median, [backups[1:], typed, opened]), strict=False))
 
 
 options = argument_parser(__doc__).parse_args()

@@ -45,7 +45,8 @@ export async function keepSource(database, { id: file }, source) {
             store.put({ file, blob, atMs: Date.now() }, file);
             let bytes = 0;
             for (const kept of (await result(store.getAll())).sort((a, b) => b.atMs - a.atMs)) {
-                if ((bytes += kept.blob.size) > sourceBytesMax) store.delete(kept.file);
+                bytes += kept.blob.size;
+                if (bytes > sourceBytesMax) store.delete(kept.file);
             }
         });
     } catch (error) {

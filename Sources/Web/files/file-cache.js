@@ -15,10 +15,10 @@ const pathOf = (id) => `/v1/media/${toBase64Url(id)}`;
 export const keptFile = (id) =>
     globalThis.caches?.match(pathOf(id), { cacheName }).then((kept) => kept?.blob()).catch(() => undefined);
 
-/** @returns {Promise<{ used: number, budget: number }>} The bytes of all that Roost has in this browser. */
+/** @returns {Promise<{ used: number, budget: number }>} The bytes of all of Roost. WebKitGTK tells neither. */
 export async function room() {
-    const [{ usage = 0, quota = 0 }, chosen] = await Promise.all(
-        [navigator.storage.estimate(), preferences.get("budget")]);
+    const [{ usage = 0, quota = Infinity } = {}, chosen] = await Promise.all(
+        [navigator.storage?.estimate(), preferences.get("budget")]);
     return { used: usage, budget: Math.min(chosen || Infinity, quota * quotaPartMax) };
 }
 

@@ -65,7 +65,8 @@ export class Writer {
         for (const [i, span] of spans.entries()) {
             for await (const sheet of this.#isSaved(stored[i]) ? [stored[i]] : this.#saveSpan(span)) {
                 sheets.push(sheet);
-                progress(count += sheet.count);
+                count += sheet.count;
+                progress(count);
             }
         }
         const names = sheets.flatMap((sheet) => sheet.names);
@@ -167,7 +168,8 @@ export class Writer {
             unkept.push(...second.full, ...second.missing);
             isFull ||= second.full.length > 0;
             tried.push(...some);
-            if ((uploads += back.length) >= copiesMax && !isFull) break;
+            uploads += back.length;
+            if (uploads >= copiesMax && !isFull) break;
         }
         const isNeeded = (/** @type {string} */ id) => files.has(id);
         Object.assign(this.state, {

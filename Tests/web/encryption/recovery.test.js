@@ -72,6 +72,7 @@ const opened = (records) => JSON.parse(JSON.stringify(records), (name, value) =>
 });
 
 test("each record of a backup is saved as it came", () => {
+    /** @type {any[]} */
     const entries = shared.flatMap((/** @type {any} */ one) => entryFrom(one, "alice") ?? []);
     same(opened(entries.map((entry) => savedOf(entry) ?? {})), opened(shared.slice(0, -2)));
     same(entries.slice(6, 8).map(({ type }) => type), ["gone", "lost"]);

@@ -53,8 +53,8 @@ export async function notificationsPage(notifier, reload) {
 /** @param {() => void} reload */
 export async function drawPersistence(reload) {
     const { storage } = navigator;
-    const keep = () => storage.persist().then(reload);
-    return await storage.persisted() ? [
+    const keep = () => storage?.persist().then(reload);
+    return await storage?.persisted() ? [
         fact("shield", t("Your browser keeps Roost"), t("It has agreed to delete nothing by itself.")),
     ] : [
         fact("alert", t("Your browser may clear Roost"),

@@ -40,11 +40,11 @@ export async function storagePage(home, reload) {
     usesOf(home).then((uses) => uses.length > 0 && chats.append(
         section(t("Chats"), uses.slice(0, shownMax).map((use) => drawUse(home, use, reload)))), console.warn);
     return [
-        section(t("{size} in this browser", { size: size(used) }), await drawPersistence(reload),
+        section(used ? t("{size} in this browser", { size: size(used) }) : t("This browser"), await drawPersistence(reload),
             t("Your messages are only on your devices. The server keeps no copy of what it has delivered.")),
         section(t("Photos and files"), [
-            meter,
-            selection({
+            used > 0 && meter,
+            used > 0 && selection({
                 text: t("Room for Roost"), value: await preferences.get("budget") ?? 0, options,
                 change: (value) => set("budget", value),
             }),
