@@ -133,7 +133,7 @@ results = []
 for size in 10_000, 100_000:
     print(f"{size:,} messages", flush=True)
     with World(options) as place:
-        place.start(1, options=["--media-backup-mib", "2048"], slots=64)
+        place.start(1, options=["--media-backup-mib", "2048", "--clock-jump-wait-seconds", "0"], slots=64)
         results.append(play(place, size))
         same(place.page_errors(), [])
 for name, target in TARGETS.items():
