@@ -1,13 +1,13 @@
 import { blobSource, hasId, sealFile } from "../encryption/file.js";
 import { result } from "../history/transaction.js";
-import { keptFile } from "./file-cache.js";
+import { forgetFile, keptFile } from "./file-cache.js";
 
 // What this device has of a file: its encrypted copy, or the source that was sent from here and is not encrypted yet.
 
 /** @typedef {import("../history/database.js").Database} Database */
 /** @typedef {import("../history/body.js").NamedFile} NamedFile */
 
-/** Sources stay only while the budget has no room for their copies. The oldest ones go first. */
+/** Sources stay only while the budget has no room for their copies. */
 const sourceBytesMax = 256 * 1024 * 1024;
 
 /** @param {Database} database @param {Uint8Array} id @returns {Promise<Blob | undefined>} */
@@ -26,6 +26,7 @@ export const hasCopy = async (database, id) => !!(await keptFile(id) ?? await so
 export async function copyOf(database, { id, key }) {
     const kept = await keptFile(id);
     if (kept && await hasId(blobSource(kept), id)) return kept;
+    if (kept) await forgetFile(id);
     const source = await sourceOf(database, id);
     if (!source) return undefined;
     /** @type {Blob[]} */
@@ -42,12 +43,9 @@ export async function keepSource(database, { id: file }, source) {
         // A copy: the file on the disk may change.
         const blob = await new Response(source.stream()).blob();
         await database.write("sources", async (store) => {
-            store.put({ file, blob, atMs: Date.now() }, file);
-            let bytes = 0;
-            for (const kept of (await result(store.getAll())).sort((a, b) => b.atMs - a.atMs)) {
-                bytes += kept.blob.size;
-                if (bytes > sourceBytesMax) store.delete(kept.file);
-            }
+            // The nodes have the new file, and maybe none of the older ones.
+            const bytes = (await result(store.getAll())).reduce((sum, kept) => sum + kept.blob.size, blob.size);
+            if (bytes <= sourceBytesMax) store.put({ file, blob, atMs: Date.now() }, file);
         });
     } catch (error) {
         console.info("A sent file is not kept. It is loaded from the nodes instead.", error);

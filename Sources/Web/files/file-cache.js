@@ -15,6 +15,12 @@ const pathOf = (id) => `/v1/media/${toBase64Url(id)}`;
 export const keptFile = (id) =>
     globalThis.caches?.match(pathOf(id), { cacheName }).then((kept) => kept?.blob()).catch(() => undefined);
 
+/** @returns {Promise<Set<string>>} The ids in base64url. */
+export async function keptIds() {
+    const requests = await globalThis.caches?.open(cacheName).then((cache) => cache.keys()).catch(() => []) ?? [];
+    return new Set(requests.map(({ url }) => url.slice(url.lastIndexOf("/") + 1)));
+}
+
 /** @returns {Promise<{ used: number, budget: number }>} The bytes of all of Roost. WebKitGTK tells neither. */
 export async function room() {
     const [{ usage = 0, quota = Infinity } = {}, chosen] = await Promise.all(

@@ -88,7 +88,7 @@ export class Keeper {
     async #look(id, { isSupplied, isRequested }, loads) {
         const entries = await this.#database.entriesWith(id);
         if (entries.length === 0) await forgetFile(id);
-        const { file, fileState } = await this.#lasting(entries) ?? {};
+        const { file, fileState } = await this.#lasting(entries, isRequested) ?? {};
         if (!file) return "done";
         if (!await keptFile(id)) {
             const own = await copyOf(this.#database, file);
@@ -108,9 +108,11 @@ export class Keeper {
         return "done";
     }
 
-    /** @param {Entry[]} entries @returns {Promise<Entry | undefined>} One whose file is loaded without a question. */
-    async #lasting(entries) {
-        for (const entry of entries.filter(({ lifetimeS, isFolded }) => !lifetimeS && !isFolded)) {
+    /** @param {Entry[]} entries @param {boolean} isRequested @returns {Promise<Entry | undefined>} One to keep. */
+    async #lasting(entries, isRequested) {
+        for (const entry of entries.filter(({ lifetimeS }) => !lifetimeS)) {
+            if (isRequested) return entry;
+            if (entry.isFolded) continue;
             const chat = await this.#database.read("chats", (chats) => result(chats.get(entry.chat)));
             if (entry.atMs > (chat?.freedUpToMs ?? -Infinity)) return entry;
         }

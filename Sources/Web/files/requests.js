@@ -18,6 +18,15 @@ import { daysFor, deleteFile, uploadStored } from "./upload.js";
 const wantingPauseMs = 7 * 24 * 3600_000;
 
 /**
+ * A leading tab of release 0.7 would stop at this content. It takes the task for an empty `forget`.
+ *
+ * @param {string} to
+ * @param {import("../encryption/content.js").Content} content
+ * @returns {import("../history/store.js").Task}
+ */
+export const noteTo = (to, content) => /** @type {any} */ ({ to, content, forget: [] });
+
+/**
  * Shows that somebody has got the message of a file.
  *
  * @param {NamedFile} file
@@ -85,7 +94,7 @@ export const askForFile = (database, id) => database.change(async ({ store }, tr
         await store.put({ ...entry, fileState: "asked" });
         store.addTask({ to: entry.author, content: { type: "file request", id } });
     }
-    if (unasked.length > 0) store.addTask({ to: database.user, content: { type: "wanted files", files: [{ id }] } });
+    if (unasked.length > 0) store.addTask(noteTo(database.user, { type: "wanted files", files: [{ id }] }));
 });
 
 /** @param {Database} database @param {NamedFile} file @param {Share} share Asks each of its conversations. */
@@ -97,7 +106,7 @@ async function askAround(database, file, share) {
         /** @type {Entry[]} */
         const due = (await result(transaction.objectStore("entries").index("file").getAll(file.id))).filter(isDue);
         for (const entry of due) await store.put({ ...entry, wantedAtMs: Date.now() });
-        for (const to of new Set(due.map(({ chat }) => chat))) store.addTask({ to, content });
+        for (const to of new Set(due.map(({ chat }) => chat))) store.addTask(noteTo(to, content));
     }));
 }
 

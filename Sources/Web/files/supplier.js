@@ -85,19 +85,15 @@ export class Supplier {
         if (!entry?.file) return false;
         // In a group, its uploader has answered.
         if (await patiently(() => isStored(this.#api, id))) return !to.startsWith("~");
-        if (!isOwn && !await mayGive(entry.file.size)) return false;
-        return patiently(() => uploadAgain(this.#api, this.#database, entry)).catch((error) => {
+        const day = Math.floor(Date.now() / dayMs);
+        const given = await preferences.get("given");
+        const bytes = entry.file.size + (given?.day === day ? given.bytes : 0);
+        if (!isOwn && bytes > givenBytesMax) return false;
+        const isUploaded = await patiently(() => uploadAgain(this.#api, this.#database, entry)).catch((error) => {
             if (error.code !== "MEDIA_TOO_LARGE") throw error;
             return false;
         });
+        if (isUploaded && !isOwn) await preferences.put("given", { day, bytes });
+        return isUploaded;
     }
-}
-
-/** @param {number} size @returns {Promise<boolean>} */
-async function mayGive(size) {
-    const day = Math.floor(Date.now() / dayMs);
-    const given = await preferences.get("given");
-    const bytes = size + (given?.day === day ? given.bytes : 0);
-    if (bytes <= givenBytesMax) await preferences.put("given", { day, bytes });
-    return bytes <= givenBytesMax;
 }

@@ -38,7 +38,7 @@ export class Chores {
     }
 
     /**
-     * Changes some fields of a chore, or without any ends it. Returns false if it has ended or was added again.
+     * Changes some fields of a chore, or without any ends it. Returns false if it is over or was added again.
      *
      * @param {Chore} chore
      * @param {object} [fields]
@@ -48,12 +48,12 @@ export class Chores {
         const { key, stamp } = chore;
         const isSame = await this.#database.write("payloads", async (payloads) => {
             const stored = await result(payloads.get(key));
-            if (stored?.stamp !== stamp) return false;
+            if (stored?.stamp !== stamp || (fields && stored.state === "stopped")) return false;
             if (fields) payloads.put({ ...stored, ...fields }, key);
             else payloads.delete(key);
             return true;
         });
-        Object.assign(chore, fields);
+        if (isSame) Object.assign(chore, fields);
         return isSame;
     }
 }

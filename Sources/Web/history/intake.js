@@ -1,7 +1,7 @@
 import { isPlaceholder } from "./entry.js";
 import { result } from "./transaction.js";
 import { entryFrom } from "./transfer.js";
-import { deletionsKey, voidSheets } from "./upkeep.js";
+import { below, deletionsKey, voidSheets } from "./upkeep.js";
 import { goneKey } from "./witness.js";
 
 /** @typedef {import("./changes.js").Changes} Changes */
@@ -14,6 +14,7 @@ import { goneKey } from "./witness.js";
  * @property {number} batches
  * @property {number} present How many of their messages are here, or were deleted here.
  * @property {number} added How many of those are new.
+ * @property {number} [deleted] How many of those were deleted only here.
  * @property {number} anchor The key of the last new entry.
  */
 
@@ -92,6 +93,7 @@ export class Intake {
             const entry = entryFrom(record, this.#database.user);
             if (!entry) continue;
             if (record.content) progress.present++;
+            if (record.content && gone === "here") progress.deleted = (progress.deleted ?? 0) + 1;
             const name = entry.message && `${entry.chat} ${entry.message} ${entry.author}`;
             const same = named.find((one) => one.chat === entry.chat && one.author === entry.author);
             if (seen.has(name) || !await this.#lacks(changes, entry, same, gone)) continue;
@@ -105,6 +107,8 @@ export class Intake {
             } else added.push({ ...entry, key: await places.next(entry.atMs) });
         }
         await insert(changes, transaction, added);
+        // What the other devices have confirmed is no longer all.
+        if (progress.added > this.progress.added) payloads.delete(below("confirmed"));
         return { ...progress, anchor: places.anchor };
     }
 

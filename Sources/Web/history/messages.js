@@ -146,7 +146,8 @@ export class Messages {
                 if (author !== this.#user && await this.#removals.wouldEraseMessages(name, erasedUpToMs)) {
                     return note({ event: "eraseAsked" });
                 }
-                await this.#erase(name, erasedUpToMs, atMs);
+                // The other person cannot erase what is still on its way from an own device.
+                await this.#erase(name, erasedUpToMs, author === this.#user ? atMs : 0);
                 return note({ event: "erased" });
             case "event":
                 if (!["newIdentity", "devicesReplaced"].includes(content.event.event)) {
@@ -283,8 +284,9 @@ export class Messages {
         // Each device has its own stream. The text of an edit must not stay if its message is gone, or never comes.
         if (!entry && !(await result(this.#payloads.get(`${key} ${message.author}`)))) {
             const lifetimeS = Math.max((await this.#store.chat(message.chat)).lifetimeS || Infinity, 60);
-            const endsAtMs = Date.now() + Math.min(lifetimeS, earlyLifetimeS) * 1000;
             const changes = [...((await result(this.#payloads.get(key)))?.changes ?? []), message];
+            const hasText = changes.some(({ content }) => content.text);
+            const endsAtMs = Date.now() + Math.min(hasText ? lifetimeS : Infinity, earlyLifetimeS) * 1000;
             if (changes.length <= earlyMax) this.#payloads.put({ changes, endsAtMs }, key);
         }
         // A repeated deletion changes nothing here, but its refusal must be told.

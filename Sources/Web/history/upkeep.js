@@ -10,7 +10,7 @@ export const below = (...prefix) => IDBKeyRange.bound(prefix, [...prefix, []]);
 export const deletionsKey = ["sheet", -1];
 
 /**
- * The stamp tells a page that its chore was added again while it worked.
+ * The stamp tells a page that its chore was added again while it worked. A file's chore keeps its fields.
  *
  * @param {IDBObjectStore} payloads
  * @param {IDBValidKey[]} name Its kind, and what it concerns.
@@ -18,7 +18,11 @@ export const deletionsKey = ["sheet", -1];
  * @returns {void}
  */
 export function addChore(payloads, name, fields) {
-    payloads.put({ ...fields, stamp: Math.random() }, ["chore", ...name]);
+    const key = ["chore", ...name];
+    const put = (/** @type {object} */ before) => payloads.put({ ...before, ...fields, stamp: Math.random() }, key);
+    if (name[0] !== "file") return void put({});
+    const request = payloads.get(key);
+    request.onsuccess = () => put(request.result);
 }
 
 /**
@@ -32,6 +36,8 @@ export async function voidSheets(payloads, keys) {
     if (keys.length === 0) return;
     const range = IDBKeyRange.bound(["sheet", keys.reduce((a, b) => Math.min(a, b))], ["sheet", []]);
     for (const sheet of /** @type {number[][]} */ (await result(payloads.getAllKeys(range)))) {
-        if (keys.some((key) => sheet[2] < key && key <= sheet[1])) payloads.delete(sheet);
+        if (!keys.some((key) => sheet[2] < key && key <= sheet[1])) continue;
+        payloads.delete(sheet);
+        addChore(payloads, ["index", "texts"]);
     }
 }

@@ -14,9 +14,13 @@ import { bytesOfId, patience, readPart, uploadPart } from "./parts.js";
 /** @typedef {import("./entries.js").Home} Home */
 /** @typedef {import("../history/chores.js").Chore} Chore */
 /**
- * What the other device has confirmed.
- *
- * @typedef {{ device: string, atMs: number, messages: number, files: number, isSeen?: boolean }} Confirmation
+ * @typedef {object} Confirmation What the other device has confirmed.
+ * @property {string} device
+ * @property {number} atMs
+ * @property {number} messages
+ * @property {number} files
+ * @property {number} [deleted] How many of the messages it has not taken, because they were deleted there.
+ * @property {boolean} [isSeen]
  */
 /**
  * @typedef {object} Outgoing
@@ -48,6 +52,7 @@ export class HandingOver {
     /** @param {string} device It takes only what it lacks, so this also compares the two. @returns {Promise<void>} */
     async begin(device, restarts = 0) {
         const id = systemRandomness.bytes(16);
+        await this.#home.client.database.write("payloads", (payloads) => payloads.delete(["confirmed", device]));
         await this.#chores.add([device], { id, restarts, parts: [], files: [], count: 0, after: 0, atMs: Date.now() });
         await this.#home.client.tellDevice(device, { type: "transfer", id });
     }
@@ -55,7 +60,8 @@ export class HandingOver {
     /** @param {string} device @returns {Promise<void>} */
     async end(device) {
         const chore = await this.#chores.get(device);
-        if (chore) await this.#chores.settle(chore);
+        if (!chore || !await this.#chores.settle(chore)) return;
+        await this.#home.client.tellDevice(device, { type: "transfer", id: chore.id, stopped: true });
     }
 
     /** @returns {Promise<Outgoing[]>} */
@@ -84,7 +90,8 @@ export class HandingOver {
         const [messages, files] = [Number(counts.messages), Number(counts.files)];
         if (state === "expired" && chore.restarts < restartsMax) await this.begin(device, chore.restarts + 1);
         else if (state === "done" && chore.head && messages === chore.count && files === chore.files.length) {
-            await this.confirm({ device, atMs: this.#home.client.now(), messages, files });
+            const deleted = Number(counts.deleted ?? 0);
+            await this.confirm({ device, atMs: this.#home.client.now(), messages, files, deleted });
             await this.#chores.settle(chore);
         } else await this.#chores.settle(chore, { report: { messages, files, state } });
     }
@@ -95,6 +102,7 @@ export class HandingOver {
         for (const chore of await this.#chores.all()) {
             const device = chore.key[2];
             if (!await isLinked(this.#home, device)) await this.#chores.settle(chore);
+            else if (chore.report?.state === "stopped") continue;
             else if (chore.head || await this.#upload(chore, progress)) {
                 nextMs = Math.min(nextMs, await this.#announce(device, chore));
             }

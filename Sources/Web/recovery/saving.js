@@ -70,8 +70,8 @@ export const backupState = async (client) =>
  */
 export const backUp = (home, checksFiles, progress) => navigator.locks.request("roost backup", async () => {
     for (let checks = checksFiles; await saveRound(home, checks, progress); checks = false);
-    const { unsaved = [], attachments, bytes = 0, bytesMax = Infinity } = await backupState(home.client);
-    const part = Math.max(bytes / (bytesMax * attachmentsPart), attachments.size / attachmentsMax);
+    const { unsaved = [], attachments, leftOut, bytes = 0, bytesMax = Infinity } = await backupState(home.client);
+    const part = Math.max(bytes / (bytesMax * attachmentsPart), (attachments.size - leftOut.length) / attachmentsMax);
     return unsaved.length > 0 || part > warningPart ? { unsaved: unsaved.length } : undefined;
 });
 
@@ -104,18 +104,18 @@ async function saveRound({ api, client }, checksFiles, progress) {
     const mayFit = !before.unsaved || (before.unsaved.length > 0 && gainedBytes > 100_000);
     if (!isThere || isDue || mayFit) await writer.check(client.now());
     const tell = (/** @type {number} */ messages) => progress?.({ messages, waiting: writer.state.waiting ?? 0 });
-    const { parts, files, count } = await writer.saveHistory(tell);
-    const omitted = await omissions();
-    const wanted = files.filter(({ chat, isVideo }) => !(isVideo && omitted.videos) && !omitted.chats?.includes(chat));
-    const [all, kept] = [files, wanted].map((some) => new Set(some.map(({ id }) => id)));
-    await writer.keepAttachments(kept);
-    writer.state.skipped = all.size - kept.size;
+    if (isDue) await writer.distrustSheets();
+    const { parts, files, count } = await writer.uploadHistory(tell);
+    const omitted = await writer.omit(unwanted(files, await omissions()));
+    await writer.keepParts(parts);
+    await writer.keepAttachments(new Set(files.flatMap(({ id }) => (omitted.has(id) ? [] : id))));
+    writer.state.skipped = omitted.size;
     tell(count);
     const chats = await client.chats();
     // A lifetime that was switched off outdates older backups.
     const lifetimes = tellLifetimes(chats.filter(({ lifetimeS, lifetimeAtMs }) => lifetimeS || lifetimeAtMs));
     const head = {
-        savedAtMs: 0, parts, accepted, identities, unsavedFiles: unsavedCount(writer.state),
+        savedAtMs: 0, parts: [...parts.values()], accepted, identities, unsavedFiles: unsavedCount(writer.state),
         apps: { ...before.apps, browser: await browserSettings(chats) },
         contents: [...contents, ...lifetimes].map((content) => toBase64(writeContent(content))),
     };
@@ -128,6 +128,13 @@ async function saveRound({ api, client }, checksFiles, progress) {
     await client.database.keepBackupState({ ...writer.state, uploaded: undefined });
     await writer.removeUnused(before);
     return !!writer.state.waiting;
+}
+
+/** @param {import("./parts.js").Attachment[]} files @param {Omissions} choice @returns {string[]} */
+function unwanted(files, { videos, chats = [] }) {
+    const ids = new Set(files.map(({ id }) => id));
+    for (const { id, chat, isVideo } of files) if (!(isVideo && videos) && !chats.includes(chat)) ids.delete(id);
+    return [...ids];
 }
 
 /** @param {import("../history/store.js").Chat[]} chats */

@@ -17,10 +17,14 @@ import { bytesOfId, loadPart, patience } from "./parts.js";
  * @property {"" | "messages" | "files" | "done" | "expired"} state It begins empty, while the other device uploads.
  * @property {number} messages
  * @property {number} files
+ * @property {number} [deleted] How many of the messages were not taken, because they were deleted here.
  * @property {{ messages: number, files: number }} all
  */
 
 const reportPauseMs = 3000;
+
+/** @param {Chore} chore */
+const isOpen = ({ state }) => ["", "messages", "files"].includes(state);
 
 /** This device's side of the transfers that the account's other devices have begun. */
 export class TakingOver {
@@ -32,30 +36,36 @@ export class TakingOver {
     #reported = new Map();
     #home;
     #chores;
+    #request;
 
-    /** @param {Home} home */
-    constructor(home) {
+    /** @param {Home} home @param {(ids: Uint8Array[]) => Promise<void>} request Has these files loaded. */
+    constructor(home, request) {
         this.#home = home;
+        this.#request = request;
         this.#chores = new Chores(home.client.database, "in");
     }
 
     /** @returns {Promise<Incoming[]>} */
     async open() {
-        return (await this.#chores.all()).map(({ key, state, messages, files, all }) =>
-            ({ device: key[2], state, messages, files, all }));
+        return (await this.#chores.all()).flatMap(({ key, state, messages, files, deleted, all }) =>
+            (state === "stopped" ? [] : { device: key[2], state, messages, files, deleted, all }));
     }
 
-    /** @param {string} device @returns {Promise<void>} */
+    /** @param {string} device The chore stays, because that device may name it again. @returns {Promise<void>} */
     async end(device) {
         const chore = await this.#chores.get(device);
-        if (chore) await this.#chores.settle(chore);
+        if (!chore) return;
+        await this.#chores.settle(chore, chore.state === "done" ? undefined : { state: "stopped", list: undefined });
     }
 
     /** @param {string} device @param {import("../encryption/content.js").Content} content A `transfer`. */
-    async take(device, { id, head: name, key, size }) {
+    async take(device, { id, head: name, key, size, stopped }) {
         const head = name && key && { id: name, key, size: Number(size) };
         const chore = await this.#chores.get(device);
-        if (!chore || !isSame(chore.id, id)) {
+        const isKnown = chore && isSame(chore.id, id);
+        if (stopped) {
+            if (isKnown && isOpen(chore)) await this.#chores.settle(chore, { state: "expired" });
+        } else if (!isKnown) {
             const counts = { messages: 0, files: 0 };
             await this.#chores.add([device], { id, head, state: "", ...counts, all: counts });
         } else if (head) await this.#chores.settle(chore, { head });
@@ -93,8 +103,7 @@ export class TakingOver {
     /** @param {Chore} chore @param {Set<string>} changed @param {() => void} progress */
     async #advance(chore, changed, progress) {
         const { api } = this.#home;
-        if (["done", "expired"].includes(chore.state)) return;
-        if (!chore.head) return;
+        if (!isOpen(chore) || !chore.head) return;
         if (chore.state === "") {
             const head = JSON.parse(await (await patiently(() => downloadFile(api, chore.head), patience)).text());
             await forgetFile(chore.head.id);
@@ -108,20 +117,21 @@ export class TakingOver {
     /** @param {Chore} chore @param {() => void} progress @returns {Promise<boolean>} False if it has ended. */
     async #takeMessages(chore, progress) {
         const { api, client } = this.#home;
-        const { parts, files, ...choices } = chore.list;
+        const { parts, files: _, ...choices } = chore.list;
         const intake = await Intake.open(client.database, { name: toBase64(chore.id), source: "transfer" });
         for (const part of parts.slice(intake.progress.batches)) {
             const records = await loadPart(api, part);
             if (!records) throw new Refusal("MEDIA_GONE", "a part has expired");
             await client.share(intake.add(records.map((record) => ({ ...record, unread: undefined }))));
-            if (!await this.#chores.settle(chore, { messages: intake.progress.present })) return false;
+            const { present: messages, deleted } = intake.progress;
+            if (!await this.#chores.settle(chore, { messages, deleted })) return false;
             await this.#report(chore, chore.state);
             progress();
         }
-        await new Chores(client.database, "file").add(files.map(bytesOfId), { isRequested: true });
         await client.share(intake.end((changes) => takeChoices(changes, choices)));
         client.showHistory();
-        if (!await this.#chores.settle(chore, { state: "files", messages: intake.progress.present })) return false;
+        const { present: messages, deleted } = intake.progress;
+        if (!await this.#chores.settle(chore, { state: "files", messages, deleted })) return false;
         // If this fails, they end by themselves.
         const uploads = [chore.head.id, ...parts.map((/** @type {any} */ { id }) => bytesOfId(id))];
         for (const id of uploads) await deleteFile(api, id).catch(() => {});
@@ -142,6 +152,8 @@ export class TakingOver {
                 lacking.delete(name);
             }
         }
+        // Each load of the page asks again: a request or its answer may be lost.
+        if (!held && lacking.size > 0) await this.#request([...lacking].map(bytesOfId));
         const files = chore.all.files - lacking.size;
         if (lacking.size === 0) {
             this.#lacking.delete(chore.stamp);
@@ -150,13 +162,13 @@ export class TakingOver {
     }
 
     /** @param {Chore} chore @param {string} state @returns {Promise<number>} The time after which it is due. */
-    async #report({ key: [, , device], id, messages, files, stamp }, state) {
+    async #report({ key: [, , device], id, messages, files, deleted = 0, stamp }, state) {
         const { client } = this.#home;
         const [last, text] = [this.#reported.get(stamp), `${state} ${messages} ${files}`];
         if (last?.text === text || !client.trust.devices.includes(device)) return Infinity;
         const waitMs = last?.text.startsWith(`${state} `) ? last.atMs + reportPauseMs - performance.now() : 0;
         if (waitMs > 0) return waitMs;
-        const counts = { messages: BigInt(messages), files: BigInt(files) };
+        const counts = { messages: BigInt(messages), files: BigInt(files), deleted: BigInt(deleted) };
         await client.tellDevice(device, { type: "transfer report", id, ...counts, state });
         this.#reported.set(stamp, { text, atMs: performance.now() });
         return Infinity;

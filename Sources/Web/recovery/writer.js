@@ -2,12 +2,14 @@ import { Refusal } from "../api/api.js";
 import { inParts } from "../device/state.js";
 import { toBase64 } from "../encryption/bytes.js";
 import { sha256 } from "../encryption/primitives.js";
-import { copyOf } from "../files/copies.js";
+import { copyOf, hasCopy } from "../files/copies.js";
+import { keptIds } from "../files/file-cache.js";
 import { patiently } from "../files/patience.js";
 import { deleteFile, isPassing, uploadPlain, uploadStored } from "../files/upload.js";
 import { sheetKey, spansOf } from "../history/sheets.js";
 import { result } from "../history/transaction.js";
-import { deletionsKey } from "../history/upkeep.js";
+import { savedOf } from "../history/transfer.js";
+import { addChore, below, deletionsKey } from "../history/upkeep.js";
 import { cut } from "./format.js";
 import { bytesOfId, patience, readPart, uploadPart } from "./parts.js";
 
@@ -54,8 +56,16 @@ export class Writer {
         };
     }
 
+    /** @returns {Promise<void>} A tab of release 0.7 changes entries without voiding their sheets. */
+    distrustSheets() {
+        return this.#database.write("payloads", (payloads) => {
+            payloads.delete(below("sheet"));
+            addChore(payloads, ["index", "texts"]);
+        });
+    }
+
     /** @param {(messages: number) => void} progress */
-    async saveHistory(progress) {
+    async uploadHistory(progress) {
         /** @type {Sheet[]} */
         const sheets = [];
         let count = 0;
@@ -72,6 +82,26 @@ export class Writer {
         const names = sheets.flatMap((sheet) => sheet.names);
         names.push(...await this.#saveDeletions(sheets.flatMap(({ deleted }) => deleted)));
         const parts = new Map(names.map((name) => [name, /** @type {Part} */ (this.#known(name))]));
+        return { parts, files: sheets.flatMap(({ files }) => files), count };
+    }
+
+    /**
+     * Frees the room of the files that the person leaves out. Returns them, except those that only a backup may have.
+     *
+     * @param {string[]} ids
+     * @returns {Promise<Set<string>>}
+     */
+    async omit(ids) {
+        const { attachments, leftOut, absorbed } = this.state;
+        const [omitted, absent] = [new Set(ids), new Set(leftOut)];
+        const held = ids.filter((id) => attachments.has(id) && !absent.has(id));
+        for (const id of absorbed ? ids : held) if (!await hasCopy(this.#database, bytesOfId(id))) omitted.delete(id);
+        await this.#send("remove", held.filter((id) => omitted.has(id) && this.#listed.delete(short(id))));
+        return omitted;
+    }
+
+    /** @param {Map<string, Part>} parts @returns {Promise<void>} */
+    async keepParts(parts) {
         const added = [...parts.values()].flatMap(({ id }) => (this.#listed.has(short(id)) ? [] : id));
         const unkept = await this.#send("parts", added);
         // The nodes keep an upload for a day.
@@ -79,7 +109,6 @@ export class Writer {
         if (unkept.missing.length > 0) await this.#noteUploads();
         demand(unkept);
         this.state.parts = parts;
-        return { parts: [...parts.values()], files: sheets.flatMap(({ files }) => files), count };
     }
 
     /** @param {string} name */
@@ -116,6 +145,12 @@ export class Writer {
         await this.#database.write("payloads", (payloads) => payloads.put({}, deletionsKey));
         const gone = await this.#database.goneIds();
         for (const id of lines) gone.set(id, true);
+        // A message that is here again must not be lost at the next recovery.
+        await this.#database.read("entries", (entries) => Promise.all([...gone.keys()].map(async (id) => {
+            /** @type {import("../history/entry.js").Entry[]} */
+            const named = await result(entries.index("message").getAll(id));
+            if (named.some((entry) => savedOf(entry)?.content)) gone.delete(id);
+        })));
         const records = [...gone.keys()].sort().map((id) => (gone.get(id) ? { id } : { had: id }));
         const names = await this.#upload(cut(records));
         await this.#fillIn(deletionsKey, { names, lines: lines.join() });
@@ -147,8 +182,14 @@ export class Writer {
 
     /** @param {Set<string>} files Oldest first. The latest get the room. */
     async keepAttachments(files) {
-        const { attachments, leftOut, unsaved = [] } = this.state;
-        const open = [...files].reverse().filter((id) => !attachments.has(id));
+        const { attachments, unsaved = [] } = this.state;
+        // The copy of a lost file may have come since.
+        const found = this.state.leftOut.length > unsaved.length ? await keptIds() : new Set();
+        for (const id of unsaved) found.delete(id);
+        const leftOut = this.state.leftOut.filter((id) => !found.has(id));
+        const known = new Set(attachments);
+        for (const id of this.state.leftOut) if (found.has(id)) known.delete(id);
+        const open = [...files].reverse().filter((id) => !known.has(id));
         /** @type {Record<"tried" | "lost" | "unkept", string[]>} */
         const { tried, lost, unkept } = { tried: [], lost: [], unkept: [] };
         let [uploads, isFull] = [0, false];
@@ -173,7 +214,7 @@ export class Writer {
         }
         const isNeeded = (/** @type {string} */ id) => files.has(id);
         Object.assign(this.state, {
-            attachments: new Set([...attachments, ...tried].filter(isNeeded)), waiting: open.length - tried.length,
+            attachments: new Set([...known, ...tried].filter(isNeeded)), waiting: open.length - tried.length,
             leftOut: [...leftOut, ...lost, ...unkept].filter(isNeeded),
             unsaved: [...unsaved, ...unkept].filter(isNeeded),
         });

@@ -119,9 +119,9 @@ export async function lead({ account, database, api, node, share, term, socket }
                 transfer(async () => (await load("./file-tasks.js")).runFileTask(means, key, task));
                 continue;
             }
-            if ("forget" in task) forget(state, task.forget);
-            else if ("opened" in task) for (const id of task.opened) addToReport(state, task.chat, states.opened, id);
-            else compose(state, task.to, task.content, await database.times(task.to, task.content.about));
+            if ("to" in task) compose(state, task.to, task.content, await database.times(task.to, task.content.about));
+            else if ("forget" in task) forget(state, task.forget);
+            else for (const id of task.opened) addToReport(state, task.chat, states.opened, id);
             state.updates.push({ type: "done", key });
         }
     });

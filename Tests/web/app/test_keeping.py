@@ -144,6 +144,88 @@ def test_a_device_without_the_history_is_named_at_the_logout_and_gets_it_later(w
     until("both messages", lambda: new.texts() == ["First", "Second"])
 
 
+def test_a_second_transfer_brings_freed_files_names_deleted_messages_and_can_be_stopped(world):
+    old, jonas = world.pair()
+    years.fill(old, [jonas.name], 10, 2)
+    years.rest(old)
+    new = years.link(old, world.visit(old.name))
+    old.see(".card", "Your other device has all your chats")
+    new.go("settings/storage")
+    new.click(".page .row", "Messages: 10. Files: 2.")
+    new.push("Delete its files here")
+    has_copies(new, 0)
+    act(new, "await home.client.remove((await home.client.entries(value)).find(({ text }) => text))", jonas.name)
+    device = act(new, "return home.client.database.device")
+    copy = "await home.upkeep.handOver(value)"
+
+    new.context.route("**/v1/media/*", lambda route: route.abort())
+    new.go("")
+    act(old, copy, device)
+    new.see(".card", "It goes on by itself")
+    new.push("Stop")
+    old.go("")
+    old.see(".card", "Not all your chats have arrived")
+    same(act(old, "return home.upkeep.handingOver.confirmations()"), [])
+    old.push("Try again")
+    new.see(".card", "It goes on by itself")
+    old.push("Stop")
+    new.see(".card", "Not all your chats have arrived")
+
+    new.context.unroute_all()
+    act(old, copy, device)
+    old.see(".card", "It has not taken 1 message that was deleted there")
+    has_copies(new, 2)
+    years.log_out(old, "Your other device lacks some")
+
+
+def test_nobody_else_makes_a_device_load_a_file(world):
+    mira, jonas = world.pair()
+    years.load_on_demand(mira)
+    send(jonas, "plan.pdf")
+    act(jonas, """const { file } = (await home.client.entries(value)).find(({ file }) => file);
+        await home.client.signal(value, { type: "supplied files", ids: [file.id] })""", mira.name)
+    jonas.tell(mira, "Got it?")
+    years.rest(mira, "note", "file")
+    same(mira.page.evaluate(CACHED), 0)
+
+
+def test_a_backup_takes_a_late_copy_and_keeps_a_last_one(world):
+    mira, jonas = world.pair()
+    years.fill(mira, [jonas.name], 4, 2)
+    years.rest(mira)
+    history, files = years.summary(mira), act(mira, years.IDS)
+    years.expire(world, mira)
+    move = """const from = await caches.open(value[0]), to = await caches.open(value[1]);
+        for (const key of await from.keys()) await to.put(key, await from.match(key));
+        await caches.delete(value[0])"""
+
+    def saved_files():
+        act(mira, "await home.backups.save()")
+        return [file[:12] in mira.api("GET", "me/backup")["files"] for file in files]
+
+    act(mira, move, ["files", "away"])
+    code = make_code(mira)
+    same(saved_files(), [False, False])
+    act(mira, move, ["away", "files"])
+    same(saved_files(), [True, True])
+
+    act(mira, "await (await caches.open('files')).delete(`/v1/media/${value}`)", files[0])
+    act(mira, "await (await import('/history/local-store.js')).preferences.put('backup omits', { chats: [value] })",
+        jonas.name)
+    same(saved_files(), [True, False])
+
+    # As a recovery leaves it after a thief's deletion, in a browser that has kept its history.
+    act(mira, """const { goneKey } = await import("/history/witness.js");
+        const { message } = (await home.client.entries(value)).find(({ text }) => text);
+        await home.client.database.write("payloads", (payloads) => payloads.put("restored", goneKey(message)));
+        await home.backups.save(true)""", jonas.name)
+    mira.page.goto("about:blank")
+    new = world.visit(mira.name).log_in()
+    years.type_code_after_login(new, code)
+    new.see("dialog", "4 messages are back")
+    same(years.summary(new)[2], history[2])
+
+
 def test_a_reader_that_never_answers_gets_the_single_file_of_release_0_7(world):
     old, jonas = world.pair()
     old.tell(jonas, "First")

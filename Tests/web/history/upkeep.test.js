@@ -17,9 +17,10 @@ const recordOf = (n) =>
     ({ ...placeOf(n), id: toBase64(idOf(n)), content: toBase64(utf8(`{"type":"text","text":"Egg ${n}!"}`)) });
 const upTo = (/** @type {number} */ count) => Array.from({ length: count }, (_, i) => i + 1);
 
-/** @param {Database} database @param {number} n @param {object} [content] */
-const arrive = (database, n, content = { type: "text", text: `Egg ${n}!` }) => database.save(new Map(),
-    [{ type: "message", message: /** @type {any} */ ({ ...placeOf(n), message: toBase64(idOf(n)), content }) }]);
+/** @param {Database} database @param {number} n @param {object} [content] @param {object} [more] */
+const arrive = (database, n, content = { type: "text", text: `Egg ${n}!` }, more = {}) => database.save(new Map(), [
+    { type: "message", message: /** @type {any} */ ({ ...placeOf(n), message: toBase64(idOf(n)), content, ...more }) },
+]);
 
 /** @param {Database} database @param {number[]} numbers */
 async function take(database, numbers) {
@@ -82,10 +83,12 @@ if (globalThis.indexedDB) {
     withDatabase("a transfer obeys what has happened while it was on its way", async (database) => {
         await arrive(database, 101, { type: "deletion", about: idOf(1) });
         await arrive(database, 103, { type: "edit", about: idOf(3), text: "Quince" });
-        await arrive(database, 100, { type: "erasure" });
+        await arrive(database, 100, { type: "erasure" }, { author: account.user });
+        await arrive(database, 99, { type: "erasure" });
         await arrive(database, 5);
-        await database.remove((await database.entries("jonas"))[0]);
-        same((await take(database, upTo(5))).present, 5);
+        await database.remove((await database.entries("jonas")).filter(({ atMs }) => atMs === 5)[0]);
+        const { present, deleted } = await take(database, upTo(5));
+        same([present, deleted], [5, 1]);
         same([await found(database, "egg"), await found(database, "quince")], [[], [3]]);
     });
 }

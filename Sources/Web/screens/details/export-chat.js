@@ -60,7 +60,7 @@ async function saveWithFiles(home, entries, title, tell) {
         if (!file) continue;
         if (!tell(tCount(left--, "{count} file is still to come.", "{count} files are still to come."))) return;
         const content = await patiently(async () => downloadFile(api, file, await copyOf(database, file)))
-            .catch((error) => (isPassing(error) ? Promise.reject(error) : undefined));
+            .catch((error) => (isPassing(error) || error.code === "LOGGED_OUT" ? Promise.reject(error) : undefined));
         if (!content) continue;
         const path = `files/${`${all - left}`.padStart(`${all}`.length, "0")} ${nameOf(file)}`;
         paths.set(key, path);
@@ -73,7 +73,7 @@ async function saveWithFiles(home, entries, title, tell) {
     saveAs(safeName(zips ? `${title} ${zips + 1}.zip` : `${title}.zip`), zip.finish(), "application/zip");
     const lacking = all - paths.size;
     tell([t("The export has {files} of {all} files.", { files: paths.size, all }),
-        lacking ? t("The others are neither on this device nor on the server.") : ""].join(" "));
+        lacking ? t("The others are damaged, or neither on this device nor on the server.") : ""].join(" "));
 }
 
 /** @param {Home} home @param {Entry[]} entries @param {Map<number, string>} [paths] Of the saved files, by entry. */

@@ -1,5 +1,5 @@
 import { findFiles, Keeper } from "../../files/keeper.js";
-import { noteReturn } from "../../files/requests.js";
+import { noteReturn, noteTo } from "../../files/requests.js";
 import { Supplier } from "../../files/supplier.js";
 import { Chores } from "../../history/chores.js";
 import { writeSheets } from "../../history/search.js";
@@ -47,7 +47,7 @@ export class Upkeep {
         this.keeper = new Keeper(api, client.database);
         this.#supplier = new Supplier(api, client.database);
         this.handingOver = new HandingOver(home);
-        this.takingOver = new TakingOver(home);
+        this.takingOver = new TakingOver(home, (ids) => this.request(ids));
         this.#tabs = new BroadcastChannel(`roost upkeep ${user}`);
         this.#tabs.onmessage = () => this.#load();
         const show = () => this.show();
@@ -59,7 +59,7 @@ export class Upkeep {
             index: lane("index", () => this.#index()),
             files: lane("files", () => this.#keepFiles()),
             supply: lane("supply", () =>
-                this.#supplier.pass((to, ids) => client.signal(to, { type: "supplied files", ids }))),
+                this.#supplier.pass((to, ids) => this.#tell(to, { type: "supplied files", ids }))),
             out: lane("out", () => this.handingOver.pass(show)),
             in: lane("in", () => this.takingOver.pass(show, this.keeper.unkept.size > 0)),
         };
@@ -79,6 +79,12 @@ export class Upkeep {
         this.keeper.unkept.clear();
         this.knownUnkept = 0;
         this.wake();
+    }
+
+    /** @param {Uint8Array[]} ids Files that the person wants here, whatever the settings say. */
+    async request(ids) {
+        await new Chores(this.#home.client.database, "file").add(ids, { isRequested: true, isSupplied: false });
+        this.lanes.files.wake();
     }
 
     /** @param {string} device */
@@ -106,6 +112,12 @@ export class Upkeep {
         this.#home.note();
     }
 
+    /** @param {string} to @param {Message["content"]} content */
+    #tell(to, content) {
+        const { database, share } = this.#home.client;
+        return share(database.change(async ({ store }) => store.addTask(noteTo(to, content))));
+    }
+
     async #index() {
         const { database } = this.#home.client;
         const chores = new Chores(database, "index");
@@ -117,10 +129,11 @@ export class Upkeep {
     }
 
     async #keepFiles() {
-        const { client, user } = this.#home;
+        const { backups, client, user } = this.#home;
         const want = async (/** @type {Uint8Array[]} */ ids) => client.trust.devices.length > 1
-            && client.signal(user, { type: "wanted files", files: ids.map((id) => ({ id })) });
+            && this.#tell(user, { type: "wanted files", files: ids.map((id) => ({ id })) });
         await this.keeper.pass(want, (id) => {
+            backups.plan();
             this.takingOver.noteFile(id);
             this.lanes.in.wake(showingPauseMs);
         });
@@ -156,12 +169,16 @@ export class Upkeep {
     /** @param {Message} note */
     async #takeSupplies({ chat, author, content }) {
         const { database, share } = this.#home.client;
-        const ids = [];
+        /** @type {Uint8Array[][]} */
+        const [ids, others] = [[], []];
         for (const id of content.ids) {
             const entries = await database.entriesWith(id);
-            if (entries.some((entry) => author === database.user || entry.chat === chat)) ids.push(id);
+            // Nobody else can make this device load a file for which it has not asked.
+            const isAsked = author === database.user || entries.some((one) => one.chat === chat && one.wantedAtMs);
+            if (entries.length > 0) (isAsked ? ids : others).push(id);
         }
         for (const id of ids) await noteReturn(database, id, share);
+        await new Chores(database, "file").add(others);
         await new Chores(database, "file").add(ids, { isSupplied: true });
     }
 }

@@ -15,6 +15,11 @@ const shownFilesMin = 20;
 /** @param {Counts} counts @returns {string} */
 export const totals = ({ messages, files }) => t("Messages: {messages}. Files: {files}.", { messages, files });
 
+/** @param {{ deleted?: number }} confirmation @returns {string | false} */
+export const deletedThere = ({ deleted = 0 }) => deleted > 0 && tCount(deleted,
+    "It has not taken {count} message that was deleted there.",
+    "It has not taken {count} messages that were deleted there.");
+
 /** @param {Counts} done @param {Counts} all @returns {string} */
 export const shares = (done, all) => t("Messages: {messages} of {allMessages}. Files: {files} of {allFiles}.",
     { messages: done.messages, allMessages: all.messages, files: done.files, allFiles: all.files });
@@ -50,7 +55,11 @@ export function* statusCards(home, upkeep) {
     for (const transfer of upkeep.outgoing) yield outgoingCard(upkeep, transfer);
     for (const confirmation of upkeep.confirmations.filter(({ isSeen }) => !isSeen)) {
         const close = () => upkeep.handingOver.confirm({ ...confirmation, isSeen: true }).then(() => upkeep.show());
-        yield { key: t("Your other device has all your chats"), text: totals(confirmation), no: [t("Close"), close] };
+        yield {
+            key: confirmation.deleted ? t("Your other device has your chats, but not all messages")
+                : t("Your other device has all your chats"),
+            text: deletedThere(confirmation) || totals(confirmation), no: [t("Close"), close],
+        };
     }
     if (left >= shownFilesMin) {
         const text = tCount(left, "{count} file is still to come.", "{count} files are still to come.");
@@ -62,9 +71,13 @@ export function* statusCards(home, upkeep) {
 function incomingCard({ client }, upkeep, transfer) {
     const { device, state, all } = transfer;
     /** @type {import("./cards.js").Answer} */
-    const close = [t("Close"), () => upkeep.takingOver.end(device).then(() => upkeep.show())];
+    const close = [t("Close"), () => upkeep.takingOver.end(device).then(() => upkeep.wake())];
     if (state === "done" && transfer.messages === all.messages) {
-        return { key: t("All your chats have arrived"), text: totals(all), no: close };
+        const { deleted = 0 } = transfer;
+        const text = joined(totals({ ...all, messages: all.messages - deleted }), deleted > 0 && tCount(deleted,
+            "{count} message that you have deleted here stays deleted.",
+            "{count} messages that you have deleted here stay deleted."));
+        return { key: t("All your chats have arrived"), text, no: close };
     }
     const isGone = !client.trust.devices.includes(device);
     if (state === "done" || state === "expired" || (isGone && state !== "messages" && upkeep.keeper.left === 0)) {
@@ -83,8 +96,8 @@ function incomingCard({ client }, upkeep, transfer) {
 /** @param {Upkeep} upkeep @param {Upkeep["outgoing"][0]} transfer @returns {Card} */
 function outgoingCard(upkeep, transfer) {
     const { device, isUploaded, report = { messages: 0, files: 0, state: "" } } = transfer;
-    const end = () => upkeep.handingOver.end(device).then(() => upkeep.show());
-    if (["done", "expired"].includes(report.state)) {
+    const end = () => upkeep.handingOver.end(device).catch(console.info).then(() => upkeep.show());
+    if (["done", "expired", "stopped"].includes(report.state)) {
         return {
             key: t("Not all your chats have arrived"), text: shares(report, transfer),
             yes: [t("Try again"), () => upkeep.handOver(device)], no: [t("Close"), end],
@@ -93,10 +106,12 @@ function outgoingCard(upkeep, transfer) {
     const counts = isUploaded ? shares(report, transfer)
         : tCount(transfer.messages, "{count} message is uploaded.", "{count} messages are uploaded.");
     const advice = report.state === "full" ? t("The other device is full. Make room there.")
-        : isUploaded && !transfer.report ? t("The other device has not answered. A terminal cannot take chats.")
+        : isUploaded && !transfer.report ? t("The other device has not answered. It may be closed. An older app gets "
+            + "only the latest messages, and a terminal none.")
         : t("Keep Roost open on both devices.");
     return {
         key: t("Your chats are on their way"), part: isUploaded ? partOf(report, transfer) : 0, no: [t("Stop"), end],
+        yes: report.state === "files" ? [t("Start again"), () => upkeep.handOver(device)] : undefined,
         text: joined(counts, troubleOf(upkeep.lanes.out, upkeep.lanes.supply) || advice),
     };
 }

@@ -4,7 +4,7 @@ import { t } from "../../languages/text.js";
 import { go } from "../../wording/route.js";
 import { fullDate } from "../../wording/words.js";
 import { upkeepOf } from "../home/upkeep.js";
-import { shares, totals } from "../list/status-cards.js";
+import { deletedThere, shares, totals } from "../list/status-cards.js";
 import { unsavedSentence } from "../list/warnings.js";
 import { saveAll } from "./backup-section.js";
 
@@ -29,6 +29,8 @@ async function askBesideOthers(home) {
     const text = transfer ? [
         t("Your chats are still on their way to your other device. What has not arrived is lost if you log out now."),
         transfer.isUploaded && shares(transfer.report ?? { messages: 0, files: 0 }, transfer),
+    ] : confirmed?.deleted ? [
+        t("Your messages and files are deleted here. Your other device lacks some."), deletedThere(confirmed),
     ] : confirmed ? [
         t("Your messages are deleted here. On {date}, your other device has confirmed that it has them all.",
             { date: fullDate(confirmed.atMs) }),

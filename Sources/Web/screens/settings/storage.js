@@ -13,6 +13,7 @@ import { backupState } from "../../recovery/saving.js";
 import { explain, size } from "../../wording/words.js";
 import { deleteChat } from "../details/chat-removal.js";
 import { upkeepOf } from "../home/upkeep.js";
+import { totals } from "../list/status-cards.js";
 import { drawPersistence } from "./browser-settings.js";
 
 // How much room Roost takes in this browser, by chat, and how to free it.
@@ -88,7 +89,7 @@ function drawUse(home, use, reload) {
     const kept = use.files.filter(({ isKept }) => isKept).length;
     const click = () => manage(home, use).catch((error) => toast(explain(error))).then(reload);
     return make("button", { class: "row", type: "button", click },
-        person(home, use.name, t("Messages: {messages}. Files: {files}.", { messages: use.messages, files: kept })),
+        person(home, use.name, totals({ messages: use.messages, files: kept })),
         make("span", { class: "val num" }, size(use.bytes)));
 }
 
@@ -120,7 +121,7 @@ async function manage(home, { name, files }) {
     }
     if (answer === "load") {
         await client.keep(name, { freedUpToMs: undefined });
-        await new Chores(client.database, "file").add(files.map(({ id }) => id), { isRequested: true });
+        await upkeepOf(home).request(files.map(({ id }) => id));
     }
     if (answer) upkeepOf(home).retryFiles();
 }
