@@ -55,3 +55,14 @@ export async function readRun(entries, { after, last }, take) {
     }
     return { after, last };
 }
+
+/**
+ * A tab of release 0.7 changes entries without voiding their sheets.
+ *
+ * @param {Database} database
+ * @returns {Promise<import("./store.js").Changed>}
+ */
+export const distrustSheets = (database) => database.change(async ({ store }, transaction) => {
+    transaction.objectStore("payloads").delete(below("sheet"));
+    store.addChore(["index", "texts"]);
+});

@@ -255,7 +255,7 @@ export class Store {
         const gone = this.removals.end();
         const entries = [...this.#changed.values()].filter(({ key }) => !gone.has(key));
         for (const { file } of entries) if (file) this.addChore(["file", file.id]);
-        await voidSheets(this.#payloads, [...this.#changed.keys(), ...gone]);
+        if (await voidSheets(this.#payloads, [...this.#changed.keys(), ...gone])) this.addChore(["index", "texts"]);
         return {
             entries, gone: [...gone], chats: [...this.#chats.values()], hasTasks: this.#hasTasks,
             hasChores: this.#hasChores, signals: this.#signals,

@@ -30,14 +30,13 @@ export function addChore(payloads, name, fields) {
  *
  * @param {IDBObjectStore} payloads
  * @param {number[]} keys
- * @returns {Promise<void>}
+ * @returns {Promise<boolean>} Whether there were any.
  */
 export async function voidSheets(payloads, keys) {
-    if (keys.length === 0) return;
+    if (keys.length === 0) return false;
     const range = IDBKeyRange.bound(["sheet", keys.reduce((a, b) => Math.min(a, b))], ["sheet", []]);
-    for (const sheet of /** @type {number[][]} */ (await result(payloads.getAllKeys(range)))) {
-        if (!keys.some((key) => sheet[2] < key && key <= sheet[1])) continue;
-        payloads.delete(sheet);
-        addChore(payloads, ["index", "texts"]);
-    }
+    const sheets = /** @type {number[][]} */ (await result(payloads.getAllKeys(range)))
+        .filter(([, last, after]) => keys.some((key) => after < key && key <= last));
+    for (const sheet of sheets) payloads.delete(sheet);
+    return sheets.length > 0;
 }

@@ -5,6 +5,7 @@ import { writeContent } from "../encryption/content.js";
 import { sha256 } from "../encryption/primitives.js";
 import { tellLifetimes } from "../history/lifetimes.js";
 import { preferences } from "../history/local-store.js";
+import { distrustSheets } from "../history/sheets.js";
 import { savedChats } from "../history/transfer.js";
 import { savedChoice } from "../languages/choice.js";
 import { sealHead } from "./format.js";
@@ -104,7 +105,7 @@ async function saveRound({ api, client }, checksFiles, progress) {
     const mayFit = !before.unsaved || (before.unsaved.length > 0 && gainedBytes > 100_000);
     if (!isThere || isDue || mayFit) await writer.check(client.now());
     const tell = (/** @type {number} */ messages) => progress?.({ messages, waiting: writer.state.waiting ?? 0 });
-    if (isDue) await writer.distrustSheets();
+    if (isDue) await client.share(distrustSheets(client.database));
     const { parts, files, count } = await writer.uploadHistory(tell);
     const omitted = await writer.omit(unwanted(files, await omissions()));
     await writer.keepParts(parts);

@@ -9,7 +9,7 @@ import { deleteFile, isPassing, uploadPlain, uploadStored } from "../files/uploa
 import { sheetKey, spansOf } from "../history/sheets.js";
 import { result } from "../history/transaction.js";
 import { savedOf } from "../history/transfer.js";
-import { addChore, below, deletionsKey } from "../history/upkeep.js";
+import { deletionsKey } from "../history/upkeep.js";
 import { cut } from "./format.js";
 import { bytesOfId, patience, readPart, uploadPart } from "./parts.js";
 
@@ -54,14 +54,6 @@ export class Writer {
         this.state = {
             ...this.state, parts, attachments: new Set(), leftOut: [], unsaved: [], digest: "", checkedAtMs: nowMs,
         };
-    }
-
-    /** @returns {Promise<void>} A tab of release 0.7 changes entries without voiding their sheets. */
-    distrustSheets() {
-        return this.#database.write("payloads", (payloads) => {
-            payloads.delete(below("sheet"));
-            addChore(payloads, ["index", "texts"]);
-        });
     }
 
     /** @param {(messages: number) => void} progress */
