@@ -1,11 +1,14 @@
 // The sheets of the search, and the intake of records. Node has no database, so this runs only in browsers.
 
-import { toBase64, u64, utf8 } from "../../../Sources/Web/encryption/bytes.js";
+import { fromBase64, toBase64, u64, utf8 } from "../../../Sources/Web/encryption/bytes.js";
+import { Chores } from "../../../Sources/Web/history/chores.js";
 import { Database } from "../../../Sources/Web/history/database.js";
 import { Intake } from "../../../Sources/Web/history/intake.js";
 import { search, writeSheets } from "../../../Sources/Web/history/search.js";
 import { spansOf } from "../../../Sources/Web/history/sheets.js";
 import { result } from "../../../Sources/Web/history/transaction.js";
+import { HandingOver } from "../../../Sources/Web/recovery/handing-over.js";
+import { TakingOver } from "../../../Sources/Web/recovery/taking-over.js";
 import { same, test } from "../suite.js";
 
 const account = { user: "mira", device: "7" };
@@ -58,6 +61,25 @@ if (globalThis.indexedDB) {
         await arrive(database, 2003, { type: "deletion", about: idOf(777) });
         const stored = JSON.stringify(await database.read("payloads", (payloads) => result(payloads.getAll())));
         same([/EGG (77|777)!/.test(stored), await found(database, "quince")], [false, [77]]);
+    });
+
+    withDatabase("stored chores, sheets and confirmations open", async (database) => {
+        const text = await (await fetch(new URL("../../released/records/browser-upkeep", import.meta.url))).text();
+        const records = JSON.parse(text, (_, value) =>
+            (value?.bytes ? fromBase64(value.bytes) : value?.number ? Number(value.number) : value));
+        for (const n of [0, 1, 2]) await arrive(database, n);
+        await database.write("payloads", (payloads) => {
+            for (const [key, value] of records) payloads.put(value, key);
+        });
+        const home = /** @type {any} */ ({ client: { database, trust: { devices: ["7332414346660816899"] } } });
+        const [giver, taker] = [new HandingOver(home), new TakingOver(home, async () => {})];
+        const [[outgoing], [confirmed], [incoming]] =
+            [await giver.open(), await giver.confirmations(), await taker.open()];
+        same([outgoing, confirmed, incoming.all].map(({ messages, files }) => [messages, files]).join(), "4,1,4,1,4,1");
+        same([outgoing.report?.state, incoming.state], ["files", "files"]);
+        same((await new Chores(database, "file").all()).map(({ isRequested }) => isRequested), [true]);
+        for (const kind of /** @type {const} */ (["search", "backup"])) same((await spansOf(database, kind)).length, 2);
+        same(await found(database, "egg 1"), [1]);
     });
 
     withDatabase("a leader of release 0.7 voids all sheets", async (database) => {
