@@ -6,6 +6,7 @@ import { fetchUnread } from "./worker/background.js";
 import { showUnread } from "./worker/notifications.js";
 import { answer, deleteOtherReleases, keepRelease, loadKeptLanguage } from "./worker/page-cache.js";
 import { answerPush } from "./worker/push.js";
+import { answerShare } from "./worker/shared.js";
 import { answerPlayer } from "./worker/streams.js";
 import { renewSubscription } from "./worker/subscription.js";
 
@@ -30,7 +31,7 @@ on("install", () => keepRelease(release));
 on("activate", () => Promise.all([deleteOtherReleases(release), worker.clients.claim()]));
 
 worker.addEventListener("fetch", (/** @type {any} */ event) => {
-    const response = answerPlayer(event.request) ?? answer(event.request, release);
+    const response = answerPlayer(event.request) ?? answerShare(event.request) ?? answer(event.request, release);
     if (response) event.respondWith(response);
 });
 

@@ -29,7 +29,7 @@ export const hasPanes = (kinds) => !kinds.some(isMissing);
 /** @param {string[]} [kinds] All, if left out. */
 export async function loadPanes(kinds = Object.keys(sources)) {
     await Promise.all(kinds.filter(isMissing).map(async (kind) => {
-        [, loaded[kind]] = await Promise.all([loadStyle("everyday"), sources[kind]()]);
+        [, , loaded[kind]] = await Promise.all([loadStyle("conversation"), loadStyle("everyday"), sources[kind]()]);
     }));
 }
 

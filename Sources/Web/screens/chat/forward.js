@@ -1,52 +1,69 @@
-import { Refusal } from "../../api/api.js";
-import { openForm, toast } from "../../elements/dialogs.js";
-import { make } from "../../elements/make.js";
-import { field, person } from "../../elements/parts.js";
+import { toast } from "../../elements/dialogs.js";
 import { uploadFile } from "../../files/upload.js";
-import { t } from "../../languages/text.js";
-import { matcher } from "../../typing/search.js";
-import { holdOf } from "../details/safety.js";
+import { t, tCount } from "../../languages/text.js";
 import { preview } from "../home/sentences.js";
+import { newAlbum } from "../media/albums.js";
+import { chooseChats } from "./chat-choice.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {import("../../history/entry.js").Entry} Entry */
+/** @typedef {import("../../history/body.js").Draft} Draft */
 
 /**
- * Asks to which chats a copy of a message goes.
+ * Asks to which chats copies of messages go. Resolves with whether they have gone.
  *
  * @param {Home} home
- * @param {Entry} entry
+ * @param {Entry[]} entries Oldest first.
  */
-export function forward(home, entry) {
-    const chats = home.list.filter(({ name }) => !home.barrierOf(name) && !holdOf(home, name)).map(({ name }) => {
-        const box = make("input", { type: "checkbox" });
-        return { name, box, row: make("label", { class: "row" }, person(home, name), box) };
+export async function forward(home, entries) {
+    /** @type {Map<string, Copies>} */
+    const copies = new Map();
+    const isDone = await chooseChats(home, {
+        title: t("Forward to"), deed: t("Forward"),
+        about: entries.length === 1 ? preview(home, entries[0])
+            : tCount(entries.length, "{count} message", "{count} messages"),
+        take(to) {
+            const own = copies.get(to) ?? new Copies(home, entries, to);
+            copies.set(to, own);
+            return own.send();
+        },
     });
-    const filter = make("input", { id: "forward-to", type: "search", autocomplete: "off", dir: "auto" });
-    filter.addEventListener("input", () => {
-        const fits = matcher(filter.value);
-        for (const { name, box, row } of chats) {
-            row.hidden = !box.checked && filter.value.trim() !== "" && !fits(`@${name} ${home.titleOf(name)}`);
+    if (isDone) toast(t("Forwarded"));
+    return isDone;
+}
+
+/** Messages on their way to one chat. After a failure, `send` goes on where it has stopped. */
+class Copies {
+    #drafts = /** @type {Draft[]} */ ([]);
+    #sent = 0;
+    /** Each album gets a new name. With the old one, it would join an earlier copy of itself. */
+    #albums = /** @type {Map<string, string>} */ (new Map());
+    #home;
+    #entries;
+    #to;
+
+    /** @param {Home} home @param {Entry[]} entries @param {string} to */
+    constructor(home, entries, to) {
+        this.#home = home;
+        this.#entries = entries;
+        this.#to = to;
+    }
+
+    /** No message leaves before the server has all files. */
+    async send() {
+        for (const entry of this.#entries.slice(this.#drafts.length)) {
+            const draft = await draftOf(this.#home, entry, this.#to);
+            this.#drafts.push({ ...draft, forwarded: true, album: this.#albumOf(entry) });
         }
-    });
-    const save = async () => {
-        const chosen = chats.filter(({ box }) => box.checked);
-        if (chosen.length === 0) throw new Refusal("NO_CHAT_CHOSEN", "choose a chat");
-        const source = entry.file && await home.client.loadFile(entry.file);
-        for (const { name, box } of chosen) {
-            await sendCopy(home, entry, name, source, true);
-            // A second attempt must not repeat this one.
-            box.checked = false;
-        }
-        toast(t("Forwarded"));
-    };
-    openForm({
-        title: t("Forward to"), deed: t("Forward"), save,
-        content: [
-            make("p", { class: "cut soft", dir: "auto" }, preview(home, entry)), field(t("Search"), filter),
-            make("div", { class: "rows targets" }, chats.map(({ row }) => row)),
-        ],
-    });
+        for (; this.#sent < this.#drafts.length; this.#sent++) await this.#home.send(this.#drafts[this.#sent]);
+    }
+
+    /** @param {Entry} entry */
+    #albumOf({ author, album }) {
+        const name = `${author} ${album}`;
+        if (album && !this.#albums.has(name)) this.#albums.set(name, newAlbum());
+        return this.#albums.get(name);
+    }
 }
 
 /**
@@ -55,10 +72,10 @@ export function forward(home, entry) {
  * @param {Home} home
  * @param {Entry} entry
  * @param {string} to
- * @param {Blob} [source]
- * @param {boolean} [forwarded]
+ * @returns {Promise<Draft>}
  */
-export async function sendCopy(home, { text, file }, to, source, forwarded) {
+export async function draftOf(home, { text, file }, to) {
+    const source = file && await home.client.loadFile(file);
     const copy = source && await uploadFile(home.api, source, { lifetimeS: home.chats.get(to)?.lifetimeS });
-    await home.send({ to, body: { text, file: copy && { ...file, ...copy } }, forwarded, source });
+    return { to, body: { text, file: copy && { ...file, ...copy } }, source };
 }

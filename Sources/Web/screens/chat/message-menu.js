@@ -1,4 +1,4 @@
-import { ask, copy, openDialog, openForm, toast } from "../../elements/dialogs.js";
+import { openDialog, openForm, toast } from "../../elements/dialogs.js";
 import { addLayer } from "../../elements/layers.js";
 import { fill, icon, make, refill, tool } from "../../elements/make.js";
 import { field, person } from "../../elements/parts.js";
@@ -8,15 +8,15 @@ import { t } from "../../languages/text.js";
 import { clock, explain } from "../../wording/words.js";
 import { isGroup } from "../home/home.js";
 import { preview } from "../home/sentences.js";
+import { answersTitle, showAnswers } from "./answers.js";
 import { isEditable } from "./composer.js";
-import { forward, sendCopy } from "./forward.js";
+import { deedsFor } from "./deeds.js";
+import { draftOf } from "./forward.js";
 import { isSent } from "./message.js";
 
 /** @typedef {import("../../history/entry.js").Entry} Entry */
 /** @typedef {import("../home/home.js").Home} Home */
 
-/** Nodes take a deletion for 48 hours. */
-const deletableForMs = 48 * 3600_000;
 const reportedLengthMax = 1000;
 const reactions = ["❤️", "👍", "😂", "😮", "😢", "🙏"];
 
@@ -34,6 +34,7 @@ export class MessageMenu {
     #home;
     #composer;
     #find;
+    #choose;
     /**
      * A second press can come before the entry shows the first.
      *
@@ -45,11 +46,13 @@ export class MessageMenu {
      * @param {Home} home
      * @param {import("./composer.js").Composer} composer
      * @param {(key: number) => Entry | undefined} find
+     * @param {(entries: Entry[]) => void} choose Begins to choose several messages, with these.
      */
-    constructor(home, composer, find) {
+    constructor(home, composer, find, choose) {
         this.#home = home;
         this.#composer = composer;
         this.#find = find;
+        this.#choose = choose;
         /** The buttons beside the message under the mouse. */
         this.hand = make("div", { class: "hand" },
             tool("reply", t("Reply"), { tabindex: -1, flip: true, click: () => this.reply(this.#underMouse) }),
@@ -77,7 +80,7 @@ export class MessageMenu {
         this.#message?.removeAttribute("data-open");
         this.#message = message;
         message.dataset.open = "";
-        refill(this.element, this.#items(entry));
+        refill(this.element, this.#items(entry, this.#albumOf(message)));
         const element = /** @type {any} */ (this.element);
         element.showPopover();
         addLayer(() => element.matches(":popover-open"), () => element.hidePopover());
@@ -96,8 +99,16 @@ export class MessageMenu {
         if (!same) /** @type {any} */ (this.element).hidePopover();
     }
 
-    /** @param {Entry} entry */
-    #items(entry) {
+    /** @param {HTMLElement} message @returns {Entry[]} Empty if it stands alone. */
+    #albumOf(message) {
+        const parts = message.closest(".album")?.querySelectorAll(".msg[data-key]") ?? [];
+        return [...parts].flatMap((part) => this.#entryOf(/** @type {HTMLElement} */ (part)) ?? []);
+    }
+
+    /** @param {Entry} entry @param {Entry[]} album A caption stands for all of it. */
+    #items(entry, album) {
+        const isInAlbum = album.length > 0;
+        const { uses, deletion } = deedsFor(this.#home, isInAlbum && !entry.file ? album : [entry]);
         const isOwn = entry.author === this.#home.user;
         const isText = entry.type === "text";
         const hasLeft = isSent(this.#home, entry);
@@ -117,6 +128,8 @@ export class MessageMenu {
         const react = (/** @type {string} */ text) =>
             item([text], () => void this.react(entry, text),
                 { "aria-label": t("React with {emoji}", { emoji: text }) });
+        const offer = (/** @type {import("./deeds.js").Deed} */ { symbol, label, isPossible, act }, classes = "") =>
+            isPossible && item([icon(symbol, symbol === "forward" ? "flip" : ""), label], act, { class: classes });
         return [
             // On a phone the menu may cover its message.
             make("p", { class: "cut hint", dir: "auto", "aria-hidden": true }, preview(this.#home, entry)),
@@ -126,16 +139,18 @@ export class MessageMenu {
                 reactions.map(react), item([icon("plus")], choose, { "aria-label": t("Choose a reaction") })),
             canAnswer && !this.#home.barrierOf(entry.chat)
                 && item([icon("reply", "flip"), t("Reply")], () => this.#composer.reply(entry)),
-            isText && item([icon("forward", "flip"), t("Forward")], () => forward(this.#home, entry)),
-            isText && !entry.file && item([icon("copy"), t("Copy text")], () => void copy(entry.text)),
+            ...uses.map((deed) => offer(deed)),
+            item([icon("select"), t("Select")], () => this.#choose([entry])),
+            isInAlbum && item([icon("image"), t("Select the album")], () => this.#choose(album)),
             this.canEdit(entry) && item([icon("edit"), t("Edit")], () => this.#composer.edit(entry)),
             isOwn && canAnswer && item([icon("info"), t("Who has it")], () => void this.readers(entry)),
+            Object.keys(entry.reactions ?? {}).length > 0
+                && item([icon("users"), answersTitle(this.#home, entry)], () => showAnswers(this.#home, entry)),
             make("hr"),
             !isOwn && isText && item([icon("alert"), t("Report")], () => report(this.#home, entry)),
             !hasLeft && !entry.refused && !entry.tick
                 && item([icon("close"), t("Do not send")], () => void this.#withdraw(entry), { class: "no" }),
-            (hasLeft || entry.refused) && item([icon("trash"), t("Delete")], () => void this.#delete(entry),
-                { class: "no" }),
+            offer(deletion, "no"),
         ];
     }
 
@@ -189,14 +204,13 @@ export class MessageMenu {
      * @param {Entry} entry
      */
     async sendAgain(entry) {
-        const { key, chat, file, isForwarded } = entry;
+        const { key, chat, isForwarded } = entry;
         const { client } = this.#home;
         if (this.#repeating.has(key)) return;
         this.#repeating.add(key);
         try {
             // What has lost the message may have lost its file too.
-            const source = file && await client.loadFile(file);
-            await sendCopy(this.#home, entry, chat, source, isForwarded);
+            await this.#home.send({ ...await draftOf(this.#home, entry, chat), forwarded: isForwarded });
             await client.remove(entry);
         } catch (error) {
             toast(explain(error));
@@ -251,28 +265,6 @@ export class MessageMenu {
         this.#message?.removeAttribute("data-open");
         const { activeElement } = document;
         if (activeElement === document.body || this.element.contains(activeElement)) this.#message?.focus();
-    }
-
-    /** @param {Entry} entry */
-    async #delete(entry) {
-        // The nodes may have dropped a deletion, so the person can repeat it.
-        const isOwn = entry.author === this.#home.user && !entry.refused
-            && (entry.type === "text" || (entry.type === "gone" && !!entry.message));
-        const forAll = isOwn && this.#home.reaches(entry.chat) && this.#home.client.now() - entry.atMs < deletableForMs;
-        const answer = await ask({
-            title: t("Delete this message?"), keep: t("Keep it"),
-            text: forAll ? t("For everyone works for 48 hours. Somebody may have read it already.")
-                : t("It stays on your other devices, and with others."),
-            choices: [
-                { value: "me", text: forAll ? t("For me") : t("Delete for me"), isBad: !forAll },
-                ...(forAll ? [{ value: "all", text: t("For everyone"), isBad: true }] : []),
-            ],
-        });
-        const { client } = this.#home;
-        if (answer === "me") await client.remove(entry);
-        if (answer === "all") {
-            await client.send({ to: entry.chat, kind: "DELETION", about: entry.message, body: { text: "" } });
-        }
     }
 
     /** @param {KeyboardEvent} event */

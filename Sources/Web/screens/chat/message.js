@@ -7,8 +7,9 @@ import { number, t, tCount } from "../../languages/text.js";
 import { clock, dayName, dayOf } from "../../wording/words.js";
 import { isGroup } from "../home/home.js";
 import { isLine, preview, tickOf } from "../home/sentences.js";
+import { drawPreview, isTile } from "../media/attachments.js";
+import { reactionsOf } from "./answers.js";
 import { readersOf, troubleOf } from "./delivery.js";
-import { isTile } from "../media/attachments.js";
 import { drawPoll, pollOf } from "./polls.js";
 import { richText } from "./rich-text.js";
 
@@ -131,24 +132,18 @@ function messageItem(home, entry, { isFirst, endsRun, isLastOwn, find }) {
         time: clock(entry.atMs), isEdited: entry.isEdited ?? false, isForwarded: entry.isForwarded ?? false,
         lifetimeS: entry.lifetimeS ?? 0, tick: tickOf(home, entry), trouble: isMine ? troubleOf(home, entry) : "",
         readers: isMine && isLastOwn && isGroup(entry.chat) ? readersOf(home, entry) : "",
-        quote: answered && { speaker: nameOf(answered.author), text: preview(home, answered), key: answered.key },
-        reactions: reactionsOf(home, entry, nameOf, poll?.voters), isInGroup: isGroup(entry.chat) && !isMine, endsRun,
+        quote: answered && {
+            speaker: nameOf(answered.author), text: preview(home, answered), key: answered.key,
+            picture: !answered.isFolded && isTile(answered.file) && answered.file?.preview,
+        },
+        reactions: reactionsOf(entry, poll?.voters).map(({ text, users }) => ({
+            text, count: users.length, isMine: users.includes(home.user), names: users.map(nameOf).join(", "),
+        })),
+        isInGroup: isGroup(entry.chat) && !isMine, endsRun,
         file: entry.file, fileState: entry.fileState,
         canRepeat: entry.type === "text" && !!entry.loss && entry.loss.reason !== "accountDeleted"
             && !home.barrierOf(entry.chat),
     };
-}
-
-/** @param {Home} home @param {Entry} entry @param {(user: string) => string} nameOf @param {string[]} voters */
-function reactionsOf(home, { reactions = {} }, nameOf, voters = []) {
-    /** @type {Map<string, string[]>} */
-    const people = new Map();
-    for (const [user, text] of Object.entries(reactions)) {
-        if (!voters.includes(user)) people.set(text, [...(people.get(text) ?? []), user]);
-    }
-    return [...people].map(([text, users]) => ({
-        text, count: users.length, isMine: users.includes(home.user), names: users.map(nameOf).join(", "),
-    }));
 }
 
 /**
@@ -195,11 +190,14 @@ function drawMessage(item, drawFile) {
         item.isInGroup && isFirst && speaker(item.author, item.title),
         item.isForwarded && make("span", { class: "soft small forwarded" }, make("bdi", {}, t("Forwarded"))),
         quote && make("button", { class: "quote", type: "button", "data-to": quote.key },
+            quote.picture && drawPreview(quote.picture),
             make("b", {}, make("bdi", {}, quote.speaker)),
             make("span", { class: "cut", dir: "auto" }, quote.text)),
         isText && item.file && drawFile(item),
         !isText && make("p", {}, icon(symbols[item.type] ?? "alert", "s"), item.text),
         item.poll && drawPoll(item.poll, item.canVote && !item.isPreview),
+        item.poll?.voters.length > 0 && !item.isPreview
+            && make("button", { class: "text-btn small voters", type: "button", "data-voters": "" }, t("Who has voted")),
         isText && !item.file && !item.poll && make("p", {}, richText(item.text, item.mentions)),
         make("span", { class: "meta" }, item.isEdited && [t("Edited"), " "], item.lifetimeS > 0 && icon("timer", "s"),
             make("time", {}, item.time), tick && picture(`t-${tick.name}`, "t", tick.label)));

@@ -7,7 +7,7 @@ import { list } from "../../wording/words.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 
-/** More voters of an option are only counted. */
+/** More voters of an option are named only in the list of all. */
 const namedMax = 8;
 
 /**
@@ -23,7 +23,7 @@ export function pollOf(home, { text, reactions = {} }) {
     const options = poll.options.map((option, i) => {
         const users = votes.filter(({ chosen }) => chosen.includes(i)).map(({ user }) => user);
         const names = users.length > namedMax ? [] : users.map((user) => isolate(home.titleOf(user)));
-        return { text: option, count: users.length, isMine: users.includes(home.user), names: list(names) };
+        return { text: option, users, count: users.length, isMine: users.includes(home.user), names: list(names) };
     });
     return { ...poll, options, voters: votes.filter(({ chosen }) => chosen.length > 0).map(({ user }) => user) };
 }

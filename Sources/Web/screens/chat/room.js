@@ -13,9 +13,12 @@ import { uploadsOf } from "../home/uploads.js";
 import { joinAlbums } from "../media/albums.js";
 import { drawAlbum, drawFile, isTile } from "../media/attachments.js";
 import { Pane } from "../pane.js";
+import { showAnswers } from "./answers.js";
 import { barrierSentence, drawBarrier } from "./barrier.js";
+import { Choosing } from "./choosing.js";
 import { Composer, hasFinger } from "./composer.js";
 import { HistoryWindow } from "./history-window.js";
+import { lookUpTools } from "./look-up.js";
 import { MessageMenu } from "./message-menu.js";
 import { drawItem, itemsOf } from "./message.js";
 import { makePoll } from "./polls.js";
@@ -59,12 +62,14 @@ export class Room extends Pane {
     #headState = "";
     #hold = make("div");
     #drop = make("p", { class: "drop", hidden: true }, icon("image"), t("Let go to attach"));
+    #entry = (/** @type {number} */ key) => this.#entries.find((entry) => entry.key === key);
+    #choosing = new Choosing(this.home, this.#log, this.#entry);
 
     begin() {
         const { home, name } = this;
         this.composer = new Composer(home, name, () => this.#editLast(), () => this.#toLatest());
-        this.menu = new MessageMenu(home, this.composer, (key) => this.#entries.find((entry) => entry.key === key));
-        fill(this, { class: "pane room", role: "region" }, this.#head, this.#log, this.#drop,
+        this.menu = new MessageMenu(home, this.composer, this.#entry, (entries) => this.#choosing.begin(entries));
+        fill(this, { class: "pane room", role: "region" }, this.#choosing.element, this.#head, this.#log, this.#drop,
             make("div", { class: "foot" }, this.#jump, this.#hold, this.composer.element), this.menu.element);
         this.#messages.classList.toggle("group", isGroup(name));
         this.listen(home, "entries", ({ detail }) => this.#take(detail));
@@ -198,6 +203,7 @@ export class Room extends Pane {
 
     /** @param {import("../../history/store.js").Changed} changed */
     #take(changed) {
+        this.#choosing.take(changed);
         const wasAtEnd = this.#isAtEnd;
         const quoted = [...this.#answered].filter(([id, entry]) =>
             changed.gone.includes(entry?.key ?? NaN) || changed.entries.some(({ message }) => message === id));
@@ -228,6 +234,7 @@ export class Room extends Pane {
         if (!this.#window.hasNewer) items.push(...uploadsOf(this.home).itemsOf(this.name));
         follow(this.#messages, joinAlbums(items, isTile), (item) => this.#drawItem(item));
         this.menu?.follow(this.#messages);
+        this.#choosing.mark();
         if (wasAtEnd) this.#follow(this.#isWatched);
     }
 
@@ -284,7 +291,7 @@ export class Room extends Pane {
             lifetimeS > 0
                 && tool("timer", t("Messages disappear after {time}", { time: span(lifetimeS) }), { href: details }),
             canWrite && isGroup(name) && tool("poll", t("New poll"), { click: () => makePoll(home, name) }),
-            tool("search", t("Search"), { href: "#/search" }));
+            lookUpTools(home, name));
         if (hadFocus) this.#head.querySelector("a")?.focus();
     }
 
@@ -415,7 +422,7 @@ export class Room extends Pane {
 
     /** @param {any} event */
     #click({ target }) {
-        const entry = this.#entries.find(({ key }) => key === Number(target.closest("[data-key]")?.dataset.key));
+        const entry = this.#entry(Number(target.closest("[data-key]")?.dataset.key));
         const quote = target.closest("[data-to]");
         const reaction = target.closest("[data-react]");
         const option = target.closest("[data-vote]:enabled");
@@ -427,6 +434,7 @@ export class Room extends Pane {
         if (quote) void this.#reveal(Number(quote.dataset.to));
         if (entry && reaction) void this.menu?.react(entry, reaction.dataset.react);
         if (entry && target.closest("[data-readers]")) void this.menu?.readers(entry);
+        if (entry && target.closest("[data-voters]")) showAnswers(this.home, entry);
         if (entry && target.closest("[data-again]")) void this.menu?.sendAgain(entry);
         if (target.closest("[data-compare]")) void compareSafetyNumber(this.home, this.name);
         // Safari on a phone has no event for a long press.

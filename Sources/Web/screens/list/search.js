@@ -2,7 +2,7 @@ import { egg, fill, follow, icon, make, picture, tool } from "../../elements/mak
 import { search } from "../../history/search.js";
 import { t } from "../../languages/text.js";
 import { fold, matcher, wordsOf } from "../../typing/search.js";
-import { pathTo } from "../../wording/route.js";
+import { goInstead, pathTo, route } from "../../wording/route.js";
 import { listTime } from "../../wording/words.js";
 import { preview } from "../home/sentences.js";
 import { Pane } from "../pane.js";
@@ -12,7 +12,10 @@ const foundMax = 50;
 /** More words and spaces than a row can show. */
 const partsMax = 80;
 
-/** Searches what is on this device. */
+/** @type {WeakMap<object, { chat: string, text: string }>} For who comes back from a result to look at the next. */
+const opened = new WeakMap();
+
+/** Searches what is on this device: all of it, or the chat that the address names. */
 export class Search extends Pane {
     /** @type {import("../../history/entry.js").Entry[]} */
     #found = [];
@@ -23,6 +26,8 @@ export class Search extends Pane {
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #timer;
     #field = make("input", { type: "search", autocomplete: "off" });
+    #label = make("span", { class: "sr" });
+    #back = tool("back", t("Back to chats"), { href: "#/", flip: true });
     #chats = make("ul");
     #messages = make("ul");
     #results = make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": t("Results") },
@@ -36,16 +41,40 @@ export class Search extends Pane {
 
     begin() {
         fill(this, { class: "pane list", role: "search" }, make("h1", { class: "sr" }, t("Search")),
-            make("div", { class: "bar" }, tool("back", t("Back to chats"), { href: "#/", flip: true }),
-                make("label", { class: "find grow" }, icon("search", "s"),
-                    make("span", { class: "sr" }, t("Search chats and messages")), this.#field)),
+            make("div", { class: "bar" }, this.#back,
+                make("label", { class: "find grow" }, icon("search", "s"), this.#label, this.#field)),
             this.#results, this.#none);
         this.listen(this.#field, "input", () => {
             this.#runs++;
             clearTimeout(this.#timer);
             this.#timer = setTimeout(() => this.#search(), pauseMs);
         });
+        this.listen(this.#messages, "click", () => opened.set(this.home, { chat: this.name, text: this.#text }));
+        this.listen(window, "hashchange", () => this.#aim());
+        this.#aim();
+    }
+
+    #aim() {
+        const { home } = this;
+        const [place, chat = "", detail] = route();
+        if (place !== "search") return;
+        if (detail === "share") {
+            goInstead("");
+            void import("../chat/shared-draft.js").then(({ offerShared }) => offerShared(home));
+            return;
+        }
+        this.name = chat;
+        const label = chat ? t("Search in {title}", { title: home.titleOf(chat) }) : t("Search chats and messages");
+        const back = chat ? t("Close") : t("Back to chats");
+        this.#label.textContent = label;
+        fill(this.#back, { href: chat ? pathTo("chat", chat) : "#/", "aria-label": back, title: back });
+        const last = opened.get(home);
+        opened.delete(home);
+        if (last?.chat === chat) this.#field.value = last.text;
+        this.#field.placeholder = chat && label;
         this.#field.focus();
+        this.#field.select();
+        void this.#search();
     }
 
     async #search() {
@@ -69,7 +98,7 @@ export class Search extends Pane {
         const { home } = this;
         const [wanted, matches] = [this.#text, matcher(this.#text)];
         const chats = home.list.map(({ name }) => ({ key: name, name, title: home.titleOf(name), time: "", text: "" }))
-            .filter(({ name, title }) => wanted && matches(`${title} ${name}`));
+            .filter(({ name, title }) => wanted && !this.name && matches(`${title} ${name}`));
         const messages = this.#found.map((entry) => ({
             key: `${entry.key}`, name: entry.chat, title: home.titleOf(entry.chat),
             time: listTime(entry.atMs, home.client.now()),

@@ -1,4 +1,8 @@
+import { toHex } from "../../encryption/bytes.js";
+
 /** @typedef {import("../chat/message.js").Item} Item */
+
+export const newAlbum = () => toHex(crypto.getRandomValues(new Uint8Array(8)));
 
 /**
  * Joins the photos and videos that were sent together, and their caption, to items of the type `album`. Nothing

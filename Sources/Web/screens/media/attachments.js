@@ -1,7 +1,8 @@
-import { icon, make, showBlob } from "../../elements/make.js";
+import { fill, icon, make, showBlob } from "../../elements/make.js";
 import { fileLabel } from "../../elements/parts.js";
 import { isRarePicture } from "../../files/description.js";
 import { isVisual, kindOf } from "../../files/kinds.js";
+import { jpegSize } from "../../files/picture-size.js";
 import { isPassing } from "../../files/upload.js";
 import { t } from "../../languages/text.js";
 import { size } from "../../wording/words.js";
@@ -15,6 +16,8 @@ import { drawSentSound } from "./sound.js";
 
 /** Larger pictures are loaded when somebody opens them. */
 const loadedBytesMax = 8_000_000;
+/** Width by height. A picture beyond these gets bars at its sides. */
+const [ratioMin, ratioMax] = [0.45, 4];
 
 /** Pictures that this browser has failed to read. */
 const unreadable = /** @type {Set<string>} */ (new Set());
@@ -34,8 +37,11 @@ const isLoadedAtOnce = (file) => isTile(file) && kindOf(file) !== "video" && fil
 export function drawAlbum(album, draw) {
     const parts = /** @type {Item[]} */ (album.parts);
     const [{ isMine, isFirst }] = parts;
-    const isOdd = parts.filter(({ file }) => file).length % 2 === 1;
-    const list = make("ol", { class: isOdd && "odd" }, parts.map(draw));
+    const count = parts.filter(({ file }) => file).length;
+    const columns = count > 9 ? 4 : count > 4 ? 3 : 2;
+    // The first row takes what would leave a gap in the last.
+    const inRow = (/** @type {number} */ i) => (i < count % columns ? count % columns : columns);
+    const list = make("ol", {}, parts.map((part, i) => fill(draw(part), { "data-in-row": i < count && inRow(i) })));
     const above = list.querySelectorAll(":scope > :first-child > .bubble > :is(.who, .forwarded, .quote)");
     return make("li", { class: `album ${isMine ? "mine" : ""} ${isFirst ? "first" : ""}` },
         [...above], list, list.querySelector(".face"));
@@ -75,6 +81,16 @@ export function drawFile(home, item) {
             make("span", { class: "small soft num" }, size(file.size)), problem));
 }
 
+/** @param {NamedFile} file */
+export const openingLabel = (file) => (kindOf(file) === "video"
+    ? t("Play the video {name}", { name: nameOf(file) }) : t("Open the photo {name}", { name: nameOf(file) }));
+
+/** @param {Uint8Array} preview It goes away if it is no picture. */
+export function drawPreview(preview) {
+    const image = make("img", { alt: "", decoding: "async", error: () => image.remove() });
+    return showBlob(image, previewBlob(preview));
+}
+
 /** @param {Home} home @param {Item} item @param {Attempt} attempt @param {HTMLElement} problem */
 function drawTile(home, item, attempt, problem) {
     const file = /** @type {NamedFile} */ (item.file);
@@ -82,6 +98,10 @@ function drawTile(home, item, attempt, problem) {
     const isVideo = kindOf(file) === "video";
     const image = make("img", { alt: "", width: 800, height: 600, error: () => image.removeAttribute("src") });
     if (file.preview) showBlob(image, previewBlob(file.preview));
+    // The place has its shape before any picture has loaded, so the log does not jump.
+    const shape = file.preview && jpegSize(file.preview);
+    const ratio = shape && Math.min(ratioMax, Math.max(ratioMin, shape.width / shape.height));
+    if (ratio) image.style.setProperty("--ratio", `${ratio}`);
     const isWanted = () => image.isConnected;
     const tell = (/** @type {unknown} */ error) => showProblem(problem, error);
     /** @returns {Promise<void>} */
@@ -99,8 +119,8 @@ function drawTile(home, item, attempt, problem) {
     const isLoaded = isLoadedAtOnce(file);
     if (isLoaded) void attempt(load);
     const click = () => attempt(async () => (await import("./gallery.js")).openGallery(home, item.chat, +item.key));
-    const label = isVideo ? t("Play the video {name}", { name }) : t("Open the photo {name}", { name });
-    return make("button", { class: "tile", type: "button", "aria-label": label, click }, image,
+    return make("button", { class: "tile", type: "button", "aria-label": openingLabel(file), click }, image,
         !isLoaded && !file.preview && fileLabel(name),
-        !isLoaded && make("span", { class: "cue num" }, icon(isVideo ? "play" : "image"), size(file.size)));
+        !isLoaded && make("span", { class: "cue num" }, icon(isVideo ? "play" : "image"),
+            make("span", {}, size(file.size))));
 }

@@ -1,0 +1,85 @@
+import { ask, copy } from "../../elements/dialogs.js";
+import { t, tCount } from "../../languages/text.js";
+import { canShare, saveFiles, share } from "../media/handing-out.js";
+import { forward } from "./forward.js";
+import { isSent } from "./message.js";
+
+// What one can do alike with one message, an album, or several chosen messages.
+
+/** @typedef {import("../../history/entry.js").Entry} Entry */
+/** @typedef {import("../home/home.js").Home} Home */
+/** @typedef {{ symbol: string, label: string, isPossible: boolean, act: () => void }} Deed */
+
+/** Nodes take a deletion for 48 hours. */
+const deletableForMs = 48 * 3600_000;
+
+/**
+ * @param {Home} home
+ * @param {Entry[]} entries Of one chat, oldest first.
+ * @param {() => void} [done] Called when a deed has worked.
+ * @returns {{ uses: Deed[], deletion: Deed }}
+ */
+export function deedsFor(home, entries, done) {
+    /** @param {string} symbol @param {string} label @param {boolean} fits @param {() => Promise<boolean>} act */
+    const deed = (symbol, label, fits, act) =>
+        ({ symbol, label, isPossible: fits && entries.length > 0, act: async () => await act() && done?.() });
+    const areWhole = entries.every(({ type }) => type === "text");
+    const texts = entries.filter(({ type, file }) => type === "text" && !file);
+    const files = entries.filter(({ file }) => file);
+    const text = () => textOf(home, texts);
+    return {
+        uses: [
+            deed("forward", t("Forward"), areWhole, () => forward(home, entries)),
+            deed("copy", t("Copy text"), texts.length > 0, () => copy(text()).then(() => true)),
+            deed("download", t("Save"), files.length > 0, () => saveFiles(home, files)),
+            ...("share" in navigator
+                ? [deed("share", t("Share"), areWhole && canShare(files), () => share(home, files, text()))] : []),
+        ],
+        deletion: deed("trash", t("Delete"), entries.every((entry) => isSent(home, entry) || entry.refused),
+            () => remove(home, entries)),
+    };
+}
+
+/** @param {Home} home @param {Entry[]} entries The words of several people get their names. */
+function textOf(home, entries) {
+    const isTalk = entries.some(({ author }) => author !== entries[0].author);
+    return entries.map(({ author, text }) => (isTalk ? `${home.titleOf(author)}: ${text}` : text)).join("\n");
+}
+
+/**
+ * The nodes may have dropped a deletion, so the person can repeat it.
+ *
+ * @param {Home} home
+ * @param {Entry} entry
+ */
+const isDeletableForAll = (home, { author, refused, type, message, chat, atMs }) =>
+    author === home.user && !refused && (type === "text" || (type === "gone" && !!message))
+    && home.reaches(chat) && home.client.now() - atMs < deletableForMs;
+
+/** @param {Home} home @param {Entry[]} entries */
+async function remove(home, entries) {
+    const forAll = entries.every((entry) => isDeletableForAll(home, entry));
+    const isOne = entries.length === 1;
+    const words = isOne ? {
+        title: t("Delete this message?"), keep: t("Keep it"),
+        text: forAll ? t("For everyone works for 48 hours. Somebody may have read it already.")
+            : t("It stays on your other devices, and with others."),
+    } : {
+        title: tCount(entries.length, "Delete {count} message?", "Delete {count} messages?"), keep: t("Keep them"),
+        text: forAll ? t("For everyone works for 48 hours. Somebody may have read them already.")
+            : t("They stay on your other devices, and with others."),
+    };
+    const answer = await ask({
+        ...words,
+        choices: [
+            { value: "me", text: forAll ? t("For me") : t("Delete for me"), isBad: !forAll },
+            ...(forAll ? [{ value: "all", text: t("For everyone"), isBad: true }] : []),
+        ],
+    });
+    if (!answer) return false;
+    for (const entry of entries) {
+        if (answer === "me") await home.client.remove(entry);
+        else await home.client.send({ to: entry.chat, kind: "DELETION", about: entry.message, body: { text: "" } });
+    }
+    return true;
+}
