@@ -118,10 +118,11 @@ const types = {
         "durationMs?": integer(2 ** 32 - 1), "waveform?": bytesUpTo(256), ...marks,
     },
     edit: { about: id, text },
-    deletion: { about: id },
+    deletion: { about: id, "author?": name },
     reaction: { about: id, text: string(64) },
     lifetime: { lifetimeS },
     lifetimes: { chats: list({ chat: name, lifetimeS, changedAtMs: long }, 200) },
+    choices: { choices: list({ chat: name, kind: name, "about?": id, on: boolean, changedAtMs: long }, 200) },
     erasure: { "upToMs?": long },
     answer: {},
     call: {
@@ -154,7 +155,7 @@ const types = {
 const controls = [
     "latest request", "latest answer",
     "answer", "group keys", "file request", "file answer", "verified", "history", "lifetimes", "resend", "resent",
-    "call", "lost identities", "second turn", "blocks", "received",
+    "call", "lost identities", "second turn", "blocks", "received", "choices",
     "transfer", "transfer report", "wanted files", "supplied files",
 ];
 

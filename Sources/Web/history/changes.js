@@ -97,6 +97,7 @@ export class Changes {
 
     /** @param {string} to @param {boolean} tells */
     async #tellLifetimes(to, tells) {
+        if (to === this.#user) this.store.addChore(["claim", to], { chat: to });
         const chats = await this.store.chats(to === this.#user ? undefined : to);
         if (to !== this.#user && isBarred(chats[0]?.writers, this.#user)) return;
         const told = chats.filter((chat) => chat.lifetimeS > 0 && (tells || chat.isLifetimeLocal));

@@ -9,7 +9,7 @@ export class Chores {
     #database;
     #kind;
 
-    /** @param {Database} database @param {"file" | "index" | "note" | "supply" | "out" | "in"} kind */
+    /** @param {Database} database @param {"claim" | "file" | "index" | "note" | "supply" | "out" | "in"} kind */
     constructor(database, kind) {
         this.#database = database;
         this.#kind = kind;

@@ -195,8 +195,9 @@ export class Database {
         return new Map(keys.map((key, i) => [`${key}`.slice(goneKey("").length), values[i] !== "here"]));
     }
 
-    hasChores() {
-        return this.read("payloads", (payloads) => result(payloads.getKey(below("chore"))));
+    /** @param {string[]} kind */
+    hasChores(...kind) {
+        return this.read("payloads", (payloads) => result(payloads.getKey(below("chore", ...kind))));
     }
 
     backupState() {

@@ -26,7 +26,8 @@ import { ticks } from "./ticks.js";
 /**
  * A decrypted message with its id. Besides the types of payloads, `content` can be `waiting`, `lost` or an `event`.
  *
- * @typedef {Place & { content: import("../encryption/content.js").Content, message?: string }} Message
+ * @typedef {Place & { content: import("../encryption/content.js").Content, message?: string,
+ *     isByAdmin?: boolean }} Message
  */
 
 /**
@@ -56,6 +57,7 @@ import { ticks } from "./ticks.js";
  * @property {boolean} [isDeclined] The person has refused its request to erase the chat.
  * @property {boolean} [isFolded] A member has written it where only admins may.
  * @property {boolean} [isMention] It names this person in a group.
+ * @property {boolean} [isByAdmin] An admin has deleted it.
  * @property {boolean} [isEdited]
  * @property {boolean} [isForwarded]
  * @property {number} [lifetimeS]
@@ -127,8 +129,8 @@ export function entryOf({ content, ...place }, user, nowMs) {
  * @param {Message} change
  * @returns {Entry | undefined}
  */
-export function changed(entry, { chat, author, content, ...change }) {
-    if (entry.chat !== chat || entry.type === "event" || entry.type === "gone") return undefined;
+export function changed(entry, { chat, author, content, isByAdmin, ...change }) {
+    if (entry.chat !== chat || entry.type === "event" || (entry.type === "gone" && !isByAdmin)) return undefined;
     if (content.type === "reaction") {
         const { [author]: _, ...others } = entry.reactions ?? {};
         return { ...entry, reactions: content.text ? { ...others, [author]: content.text } : others };
@@ -139,7 +141,7 @@ export function changed(entry, { chat, author, content, ...change }) {
     if (!mayChange(content.type, { from: author, sentAtMs }, { from: entry.author, sentAtMs: atMs })) return undefined;
     if (content.type === "edit") return { ...entry, text: content.text, isEdited: true };
     // Nothing of the message stays on the disk.
-    return { key, chat, author, type: "gone", text: "", atMs, origin, received, id, tick, message };
+    return { key, chat, author, type: "gone", text: "", atMs, origin, received, id, tick, message, isByAdmin };
 }
 
 /**

@@ -40,5 +40,5 @@ export async function readFormerHistory(database, name, file, report) {
     for (let at = intake.progress.batches * batchSize; at < messages.length; at += batchSize) {
         report(await intake.add(messages.slice(at, at + batchSize)));
     }
-    report(await intake.end((changes) => takeChoices(changes, choices)));
+    report(await intake.end((...within) => takeChoices(...within, choices)));
 }

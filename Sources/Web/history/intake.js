@@ -1,3 +1,4 @@
+import { fromBase64 } from "../encryption/bytes.js";
 import { isPlaceholder } from "./entry.js";
 import { result } from "./transaction.js";
 import { entryFrom } from "./transfer.js";
@@ -77,8 +78,8 @@ export class Intake {
         const [table, payloads] = [transaction.objectStore("entries"), transaction.objectStore("payloads")];
         const progress = { ...this.progress, batches: this.progress.batches + 1 };
         const places = new Places(table, progress.anchor);
-        const known = await Promise.all(records.map(async ({ id, had, chat }) => {
-            const message = id ?? had;
+        const known = await Promise.all(records.map(async ({ id, had, deleted, chat }) => {
+            const message = id ?? had ?? deleted;
             if (!message) return [];
             return Promise.all([chat ? result(table.index("message").getAll(message)) : [],
                 result(payloads.get(goneKey(message)))]);
@@ -94,6 +95,10 @@ export class Intake {
             if (record.content) progress.present++;
             const name = entry.message && `${entry.chat} ${entry.message} ${entry.author}`;
             const same = named.find((one) => one.chat === entry.chat && one.author === entry.author);
+            if (entry.isByAdmin && same && (this.#job.source === "transfer" || isPlaceholder(same))) {
+                const [{ chat, author, atMs }, content] = [same, { type: "deletion", about: fromBase64(same.message) }];
+                await changes.messages.change({ chat, author, atMs, content, isByAdmin: true });
+            }
             if (seen.has(name) || !await this.#lacks(changes, entry, same, gone)) continue;
             if (name) seen.add(name);
             if (record.content) progress.added++;
@@ -123,10 +128,13 @@ export class Intake {
      */
     async #lacks({ store }, entry, same, gone) {
         const { source, undeletes } = this.#job;
+        // A backup names the message of such a line among the deleted ones too.
+        if (entry.isByAdmin && gone === "restored") gone = undefined;
         if (!undeletes && gone && (gone !== "here" || source === "transfer")) return false;
         if (!undeletes && entry.atMs <= ((await store.chat(entry.chat)).erasedUpToMs ?? -Infinity)) return false;
-        if (!same) return (entry.type === "text" && entry.message) || !this.#times.has(`${entry.chat} ${entry.atMs}`);
-        const isBack = undeletes && same.type === "gone" && same.author === this.#database.user;
+        const isNamed = entry.message && (entry.type === "text" || entry.isByAdmin);
+        if (!same) return isNamed || !this.#times.has(`${entry.chat} ${entry.atMs}`);
+        const isBack = undeletes && same.type === "gone" && !same.isByAdmin && same.author === this.#database.user;
         return entry.type === "text" && (isPlaceholder(same) || isBack);
     }
 }

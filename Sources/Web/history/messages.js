@@ -59,9 +59,10 @@ export class Messages {
         if (!message.message || isControl(type)) return this.#add(message);
         // In a repair, a member can claim the id of somebody else's message.
         const ofAuthor = `${key} ${message.author}`;
+        const isShown = ["waiting", "text", "file"].includes(type);
         const had = await result(this.#payloads.get(ofAuthor))
             ?? await result(this.#payloads.get(`< ${ofAuthor}`))
-            ?? (type === "waiting" && await result(this.#payloads.get(goneKey(message.message))));
+            ?? (isShown && await result(this.#payloads.get(goneKey(message.message))));
         // What a backup has brought needs no repair.
         if (had === "restored" && type === "waiting") this.#removals.forgetCopy(message.author, message.message);
         if (had) return type === "text" || type === "file" ? this.#move(message) : undefined;
@@ -79,7 +80,7 @@ export class Messages {
     async applyEarly(key) {
         const early = await result(this.#payloads.get(key));
         if (early) this.#payloads.delete(key);
-        for (const change of early?.changes ?? []) await this.#change(change);
+        for (const change of early?.changes ?? []) await this.change(change);
     }
 
     /** @param {Message} message Whether it has no line, and a later one of its author has. The account had it then. */
@@ -127,6 +128,11 @@ export class Messages {
         if (["text", "file", "unknown", "waiting", "lost"].includes(content.type)) return this.#addText(message, known);
         if (known) await this.#store.remove(known);
         if (notes.includes(content.type)) return id === undefined ? this.#keepNote(message) : undefined;
+        if (content.type === "choices") return id === undefined ? this.#keepNote(message, "claim") : undefined;
+        if (content.type === "deletion" && (content.author ?? author) !== author) {
+            if (id === undefined) return this.#keepNote(message, "claim");
+            return this.#undo.put({ before: { chat: name, type: "gone" }, claim: message }, id);
+        }
         if (content.type !== "event" && !isOpenToMembers(content)
             && isBarred((await this.#store.chats(name))[0]?.writers, author, atMs)) return undefined;
         const note = (/** @type {any} */ event) => this.#store.append({
@@ -135,7 +141,7 @@ export class Messages {
         switch (content.type) {
             case "edit":
             case "deletion":
-            case "reaction": return this.#change(message);
+            case "reaction": return this.change(message);
             case "lifetimes": return id === undefined ? this.#takeLifetimes(message) : undefined;
             case "lifetime":
                 setLifetime(await this.#store.chat(name), content.lifetimeS, id ? undefined : atMs, id);
@@ -188,9 +194,9 @@ export class Messages {
     }
 
     /** @param {Message} note */
-    async #keepNote(note) {
-        if (note.author !== this.#user && await result(this.#payloads.count(below("chore", "note"))) > notesMax) return;
-        this.#store.addChore(["note", note.atMs, note.origin ?? 0], note);
+    async #keepNote(note, kind = "note") {
+        if (note.author !== this.#user && await result(this.#payloads.count(below("chore", kind))) > notesMax) return;
+        this.#store.addChore([kind, note.atMs, note.origin ?? 0], note);
     }
 
     /**
@@ -250,7 +256,8 @@ export class Messages {
         if (entry.lifetimeS && entry.id === undefined && !isForbidden) setLifetime(chat, entry.lifetimeS, 0);
         if (unread && isForbidden) entry.isFolded = true;
         else if (unread && entry.isMention) chat.isMentioned = true;
-        if (!entry.isFolded && (!chat.isMuted || entry.isMention)) chat.isArchived &&= false;
+        const isLater = entry.id || entry.atMs > (chat.choices?.archive?.atMs ?? 0);
+        if (isLater && !entry.isFolded && (!chat.isMuted || entry.isMention)) chat.isArchived &&= false;
         if (waiting) {
             // Nobody has seen the text yet.
             const isNew = unread && entry.type === "text" && !waiting.unread;
@@ -274,9 +281,10 @@ export class Messages {
     }
 
     /** @param {Message} message */
-    async #change(message) {
+    async change(message) {
         const { type, about } = message.content;
-        const named = await this.#store.named(toBase64(about), message.chat);
+        const named = (await this.#store.named(toBase64(about), message.chat))
+            .filter(({ author }) => !message.isByAdmin || author === message.author);
         const entry = named.find(({ type }) => type === "text") ?? named[0];
         const next = entry && changed(entry, message);
         const key = `${message.chat} ${toBase64(about)}`;

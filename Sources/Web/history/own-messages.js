@@ -75,9 +75,9 @@ export class OwnMessages {
         const undo = await result(this.#undo.get(id));
         const at = (/** @type {number} */ time) => ({ from: this.#user, sentAtMs: time });
         // Readers ignore an edit or a deletion that is too late, so this device must not show it either.
-        if (undo && sentAtMs && undo.type !== "reaction" && !mayChange(undo.type, at(sentAtMs), at(undo.before.atMs))) {
-            return this.refuse(id, "TOO_LATE");
-        }
+        const isTimed = undo?.type && sentAtMs && undo.type !== "reaction";
+        if (isTimed && !mayChange(undo.type, at(sentAtMs), at(undo.before.atMs))) return this.refuse(id, "TOO_LATE");
+        if (undo?.claim) this.#store.addChore(["claim", id], { ...undo.claim, atMs: sentAtMs || undo.claim.atMs });
         if (undo) await result(this.#undo.delete(id));
         const entry = await this.#byId(id);
         if (entry?.isDoubted !== undefined) return undefined;
@@ -126,7 +126,7 @@ export class OwnMessages {
         await result(this.#undo.delete(id));
         // The entry may have disappeared meanwhile.
         if (before.type !== "gone" && await result(this.#entries.count(before.key))) await this.#store.put(before);
-        await this.#note(before.chat, { event: "unchanged", code });
+        await this.note(before.chat, { event: "unchanged", code });
     }
 
     /** @param {{ type: string, chat: string, id?: number }} loss It gets a line, unless its message has a mark. */
@@ -134,7 +134,7 @@ export class OwnMessages {
         const { last } = await this.#store.chat(chat);
         const isMarked = id !== undefined && (await this.#byId(id))?.loss;
         if (!last || last.event?.event === event || isMarked) return;
-        await this.#note(chat, { event }, event === "blocked" ? chat : this.#user);
+        await this.note(chat, { event }, event === "blocked" ? chat : this.#user);
     }
 
     /** @param {import("./entry.js").Message} message */
@@ -169,7 +169,7 @@ export class OwnMessages {
             if (file) this.#store.addTask({ to: chat, content: { type: "file request", id: file } });
             else chats.add(chat);
         }
-        for (const chat of chats) await this.#note(chat, { event: "changeLost" });
+        for (const chat of chats) await this.note(chat, { event: "changeLost" });
     }
 
     /** @param {number} id */
@@ -188,7 +188,7 @@ export class OwnMessages {
     }
 
     /** @param {string} chat @param {any} event */
-    #note(chat, event, author = this.#user) {
+    note(chat, event, author = this.#user) {
         return this.#store.append({ chat, author, atMs: Date.now(), type: "event", text: "", event });
     }
 

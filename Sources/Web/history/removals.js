@@ -10,6 +10,8 @@ export class Removals {
     #gone = new Set();
     /** @type {string[]} */
     #forgotten = [];
+    /** @type {Entry[]} */
+    ended = [];
     #hasMarked = false;
     #entries;
     #payloads;
@@ -63,7 +65,9 @@ export class Removals {
      *
      * @param {Entry} entry
      */
-    forget({ message, author, type, file, id }) {
+    forget(entry) {
+        const { message, author, type, file, id } = entry;
+        this.ended.push(entry);
         if (message && (author === this.#user || type === "waiting")) this.forgetCopy(author, message);
         if (type === "text" && id !== undefined) this.forgetCopy(author, id);
         if (file && id !== undefined) this.#sources.delete(file.id);

@@ -45,6 +45,7 @@ import { writersAfter } from "./writers.js";
  * @property {boolean} [isMuted]
  * @property {boolean} [isPinned]
  * @property {boolean} [isArchived] Until the next message, unless the chat is muted.
+ * @property {Record<string, { isOn: boolean, atMs: number }>} [choices] By kind, and a message's id.
  * @property {boolean} [isMentioned] An unread message names this person.
  * @property {import("./writers.js").Writers} [writers] Only admins write in this group.
  * @property {{ secret: string, version: number }} [link] The invite link that this device has made.
@@ -250,6 +251,10 @@ export class Store {
 
     /** Writes the conversations, and returns what is new on the screen. */
     async end() {
+        for (const { chat, message } of this.removals.ended) {
+            const { choices = {} } = await this.chat(chat);
+            for (const kind of ["star", "pin"]) delete choices[`${kind} ${message}`];
+        }
         for (const chat of this.#chats.values()) chat.isMentioned &&= chat.unread > 0;
         for (const chat of this.#chats.values()) await result(this.#chatStore.put(chat));
         const gone = this.removals.end();

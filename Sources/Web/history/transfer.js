@@ -1,6 +1,7 @@
 import { fromBase64, toBase64, utf8 } from "../encryption/bytes.js";
 import { readContent, writeContent } from "../encryption/content.js";
 import { contentOf } from "./body.js";
+import { Choices } from "./choices.js";
 import { entryOf } from "./entry.js";
 import { ticks } from "./ticks.js";
 
@@ -21,6 +22,7 @@ export function savedOf(entry) {
     if (lifetimeS) return loss && { ...line({ event: "undelivered", lifetimeS }), loss };
     if (entry.refused || tick === ticks.waiting) return undefined;
     if (event) return line(event);
+    if (entry.isByAdmin) return { ...line({ event: "deletedByAdmin" }), deleted: id };
     if (entry.type === "lost") return { ...line({ event: "unreadable" }), had: id };
     if (entry.type !== "text") return undefined;
     const about = typeof answers === "string" ? answers : undefined;
@@ -43,6 +45,7 @@ export function entryFrom(saved, user) {
         const event = JSON.parse(new TextDecoder().decode(fromBase64(saved.event)));
         const line = { chat, author, atMs, text: "" };
         if (event.event === "unreadable") return { ...line, type: "lost", message: saved.had };
+        if (saved.deleted) return { ...line, type: "gone", message: saved.deleted, isByAdmin: true };
         return event.event === "undelivered"
             ? { ...line, type: "gone", lifetimeS: event.lifetimeS, tick: ticks.sent, loss }
             : { ...line, type: "event", event };
@@ -59,22 +62,32 @@ export function entryFrom(saved, user) {
 }
 
 /** @param {Chat[]} chats What the person has chosen for them. */
-export const savedChats = (chats) => chats.flatMap(({ name, isMuted, isPinned, isArchived, link, linkVersion }) =>
-    (isMuted || isPinned || isArchived || link ? { name, isMuted, isPinned, isArchived, link, linkVersion } : []));
+export const savedChats = (chats) => chats.flatMap(({ name, isMuted, isPinned, isArchived, choices, link, linkVersion }) =>
+    (isMuted || isPinned || isArchived || choices || link
+        ? { name, isMuted, isPinned, isArchived, choices, link, linkVersion } : []));
 
-/** @typedef {{ chats?: Chat[], lifetimes?: { chat: string, lifetimeS: number }[] }} Choices */
+/** @typedef {{ chats?: Chat[], lifetimes?: { chat: string, lifetimeS: number }[] }} Settings */
 
-/** @param {Chat[]} chats @returns {Choices} */
+/** @param {Chat[]} chats @returns {Settings} */
 export const choicesOf = (chats) => ({
     chats: /** @type {Chat[]} */ (savedChats(chats)),
     lifetimes: chats.flatMap(({ name: chat, lifetimeS }) => (lifetimeS ? { chat, lifetimeS } : [])),
 });
 
-/** @param {import("./changes.js").Changes} changes @param {Choices} choices What this device knows already stays. */
-export async function takeChoices({ store }, { chats = [], lifetimes = [] }) {
-    for (const fields of savedChats(chats)) {
-        const chat = /** @type {Record<string, unknown>} */ (await store.chat(fields.name));
-        for (const [field, value] of Object.entries(fields)) chat[field] ??= value;
+/**
+ * What this device knows already stays, unless it is older.
+ *
+ * @param {import("./changes.js").Changes} changes
+ * @param {IDBTransaction} transaction
+ * @param {Settings} settings
+ */
+export async function takeChoices(changes, transaction, { chats = [], lifetimes = [] }) {
+    const { store } = changes;
+    for (const saved of chats) {
+        await new Choices(changes, transaction).takeSaved(saved);
+        const chat = await store.chat(saved.name);
+        chat.link ??= saved.link;
+        chat.linkVersion ??= saved.linkVersion;
     }
     for (const { chat: name, lifetimeS } of lifetimes) {
         const chat = await store.chat(name);

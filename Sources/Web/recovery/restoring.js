@@ -32,6 +32,9 @@ import { BackupReading } from "./reading.js";
 
 const witnessesMax = 20;
 
+/** @param {Record<string, string>} apps @returns {any} */
+const settingsIn = ({ browser }) => (browser ? parse(fromBase64(browser)) : {});
+
 /**
  * Brings back the history of all backups, then links this device. After an interruption it can be repeated.
  *
@@ -52,11 +55,13 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
     const { records, ...people } = await followContacts(home.api, backups, merge(backups.map((one) => one.records)));
     const contents = backups.flatMap((backup) => backup.contents).reverse().map((one) => readContent(fromBase64(one)));
     const apps = Object.assign({}, ...backups.map((backup) => backup.apps).reverse());
-    const { chats, language, shows, omits } = apps.browser ? parse(fromBase64(apps.browser)) : /** @type {any} */ ({});
+    const { chats = [], language, shows, omits } = settingsIn(apps);
+    // Only choices with a time can be joined.
+    const timed = backups.flatMap((backup) => settingsIn(backup.apps).chats ?? []).filter(({ choices }) => choices);
     const written = records.flatMap(({ chat = "~", author }) => (author === own.user && chat !== author ? chat : []));
     const witnesses = [...new Set(written.reverse())].filter((chat) => !chat.startsWith("~")).slice(0, witnessesMax);
     const { present, missing } = await reading.store(records, { async last(changes, transaction) {
-        await takeChoices(changes, { chats });
+        await takeChoices(changes, transaction, { chats: [...chats, ...timed] });
         for (const { chat, lifetimeS, changedAtMs } of contents.flatMap((content) => content.chats ?? [])) {
             setLifetime(await changes.store.chat(chat), lifetimeS, Number(changedAtMs));
         }

@@ -22,7 +22,7 @@ const objectOf = (needed, optional = {}) => (value) => typeof value === "object"
         .every(([name, shape]) => (value[name] === undefined ? name in optional : shape(value[name])));
 
 const isRecord = objectOf({}, {
-    id: isBytes, had: isBytes, chat: isText, author: isText, atMs: isTime, content: isBytes,
+    id: isBytes, had: isBytes, deleted: isBytes, chat: isText, author: isText, atMs: isTime, content: isBytes,
     event: jsonOf(objectOf({ event: isText }, { members: (all) => (all ?? []).every(isText) })),
     loss: objectOf({ reason: isText, readers: listOf(isText) }), reactions: (all) => Object.values(all).every(isText),
 });

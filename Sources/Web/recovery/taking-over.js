@@ -119,7 +119,7 @@ export class TakingOver {
             progress();
         }
         await new Chores(client.database, "file").add(files.map(bytesOfId), { isRequested: true });
-        await client.share(intake.end((changes) => takeChoices(changes, choices)));
+        await client.share(intake.end((...within) => takeChoices(...within, choices)));
         client.showHistory();
         if (!await this.#chores.settle(chore, { state: "files", messages: intake.progress.present })) return false;
         // If this fails, they end by themselves.

@@ -53,9 +53,16 @@ export class Commands {
     #api;
     /** The identities whose safety numbers were shown. The server could swap one while the person compares. */
     #shown = /** @type {Map<string, string>} */ (new Map());
+    #history;
+    #settling = Promise.resolve();
 
-    /** @param {import("./connection.js").Connection} connection @param {import("../api/api.js").Api} api */
-    constructor(connection, api) {
+    /**
+     * @param {import("./connection.js").Connection} connection
+     * @param {import("../api/api.js").Api} api
+     * @param {import("./claims.js").History} [history]
+     */
+    constructor(connection, api, history) {
+        this.#history = history;
         this.#connection = connection;
         this.#api = api;
     }
@@ -72,6 +79,13 @@ export class Commands {
     /** Resolves when the backlog is decrypted and saved. */
     async catchUp() {
         await this.#connection.until(({ link }) => link.drainedAtMs);
+    }
+
+    settleClaims() {
+        return (this.#settling = this.#settling.then(async () => {
+            if (!this.#history || !await this.#history.database.hasChores("claim")) return;
+            await (await load("./claims.js")).settleClaims(this.#means, this.#history);
+        }).catch(console.warn));
     }
 
     /** Resolves when no `ack` waits for a report. The nodes push again for what is not acknowledged. */

@@ -2,6 +2,7 @@
 
 /**
  * @typedef {{
+ *     "./claims.js": typeof import("./claims.js"),
  *     "./file-tasks.js": typeof import("./file-tasks.js"),
  *     "./linking.js": typeof import("./linking.js"),
  *     "./new-members.js": typeof import("./new-members.js"),

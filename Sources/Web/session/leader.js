@@ -36,6 +36,7 @@ export async function lead({ account, database, api, node, share, term, socket }
         const count = changed.entries.length + changed.gone.length + changed.chats.length;
         if (count > 0 || changed.hasChores) share({ type: "changed", ...changed });
         if (changed.hasTasks) takeTasks();
+        if (changed.hasChores) void commands.settleClaims();
         readers.note(changed.chats);
     };
     // As a step of the device, an answer is stored behind the receipts.
@@ -80,6 +81,7 @@ export async function lead({ account, database, api, node, share, term, socket }
             if (action.type === "drained") {
                 failed.splice(0).forEach(transfer);
                 void readers.ask();
+                void commands.settleClaims();
                 const askedAtMs = Math.floor(device.state.nowMs + device.state.self.clockMs);
                 api.get("blocks").then(
                     ({ blocked }) => connection.do(({ state }) => followBlocks(state, blocked, askedAtMs)),
@@ -97,7 +99,7 @@ export async function lead({ account, database, api, node, share, term, socket }
         },
         save: async (records, updates) => report(await database.save(records, updates)),
     });
-    const commands = new Commands(connection, api);
+    const commands = new Commands(connection, api, { database, report });
 
     /** The key of the last task that was begun. A task stays in the database until its result is there. */
     let taken = 0;
@@ -139,6 +141,7 @@ export async function lead({ account, database, api, node, share, term, socket }
     const asking = setInterval(() => {
         if (device.session.isOnline) void readers.ask();
         if (hasSearchFailed) searchOrphans();
+        void commands.settleClaims();
     }, askingPauseMs);
     const ending = setInterval(() => database.removeEnded(Date.now()).then(report, fail), endingPauseMs);
     return {

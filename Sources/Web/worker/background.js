@@ -4,6 +4,7 @@ import * as recovery from "../device/recovery.js";
 import * as safetyNumber from "../encryption/safety-number.js";
 import * as files from "../files/requests.js";
 import * as destroyed from "../history/destroyed.js";
+import * as claims from "../session/claims.js";
 import { openClient } from "../session/client.js";
 import { provide } from "../session/late.js";
 import * as fileTasks from "../session/file-tasks.js";
@@ -17,7 +18,7 @@ const waitMaxMs = 20_000;
 const shownMax = 5;
 
 provide({
-    "./file-tasks.js": fileTasks,
+    "./claims.js": claims, "./file-tasks.js": fileTasks,
     "./linking.js": linking, "./new-members.js": newMembers, "./restores.js": restores,
     "../device/recovery.js": recovery, "../encryption/safety-number.js": safetyNumber, "../files/requests.js": files,
 });
@@ -34,6 +35,7 @@ export async function fetchUnread() {
     try {
         const catchUp = async () => {
             await client.catchUp();
+            await client.settleClaims();
             await Promise.all([client.compareUnread(), client.finishReports()]);
         };
         const isComplete = await new Promise((resolve) => {

@@ -1,8 +1,9 @@
-import { ask, copy } from "../../elements/dialogs.js";
+import { ask, copy, toast } from "../../elements/dialogs.js";
 import { t, tCount } from "../../languages/text.js";
 import { canShare, saveFiles, share } from "../media/handing-out.js";
 import { forward } from "./forward.js";
 import { isSent } from "./message.js";
+import { areStarred, star } from "./stars.js";
 
 // What one can do alike with one message, an album, or several chosen messages.
 
@@ -27,10 +28,13 @@ export function deedsFor(home, entries, done) {
     const texts = entries.filter(({ type, file }) => type === "text" && !file);
     const files = entries.filter(({ file }) => file);
     const text = () => textOf(home, texts);
+    const isStarred = areStarred(home, entries);
+    const areNamed = areWhole && entries.every((entry) => entry.message && isSent(home, entry));
     return {
         uses: [
             deed("forward", t("Forward"), areWhole, () => forward(home, entries)),
             deed("copy", t("Copy text"), texts.length > 0, () => copy(text()).then(() => true)),
+            deed("star", isStarred ? t("Remove the star") : t("Star"), areNamed, () => star(home, entries, !isStarred)),
             deed("download", t("Save"), files.length > 0, () => saveFiles(home, files)),
             ...("share" in navigator
                 ? [deed("share", t("Share"), areWhole && canShare(files), () => share(home, files, text()))] : []),
@@ -53,7 +57,8 @@ function textOf(home, entries) {
  * @param {Entry} entry
  */
 const isDeletableForAll = (home, { author, refused, type, message, chat, atMs }) =>
-    author === home.user && !refused && (type === "text" || (type === "gone" && !!message))
+    (author === home.user || home.isAdmin(chat)) && !refused
+    && (type === "text" || (type === "gone" && !!message))
     && home.reaches(chat) && home.client.now() - atMs < deletableForMs;
 
 /** @param {Home} home @param {Entry[]} entries */
@@ -69,6 +74,8 @@ async function remove(home, entries) {
         text: forAll ? t("For everyone works for 48 hours. Somebody may have read them already.")
             : t("They stay on your other devices, and with others."),
     };
+    const asAdmin = forAll && entries.some(({ author }) => author !== home.user);
+    if (asAdmin) words.text += ` ${t("Members see that an admin did this. Older apps keep showing what was deleted.")}`;
     const answer = await ask({
         ...words,
         choices: [
@@ -78,8 +85,11 @@ async function remove(home, entries) {
     });
     if (!answer) return false;
     for (const entry of entries) {
+        const { chat: to, message: about } = entry;
+        const author = entry.author === home.user ? undefined : entry.author;
         if (answer === "me") await home.client.remove(entry);
-        else await home.client.send({ to: entry.chat, kind: "DELETION", about: entry.message, body: { text: "" } });
+        else await home.client.send({ to, kind: "DELETION", about, author, body: { text: "" } });
     }
+    if (asAdmin && answer === "all" && home.isAway) toast(t("The deletion goes out when you are connected."));
     return true;
 }

@@ -3,6 +3,7 @@ import { make, tool } from "../../elements/make.js";
 import { action } from "../../elements/parts.js";
 import { t } from "../../languages/text.js";
 import { go } from "../../wording/route.js";
+import { showStarred } from "./stars.js";
 
 /**
  * The buttons in a chat's head that find things again. A narrow head shows only the last, which offers the others.
@@ -14,6 +15,7 @@ export function lookUpTools(home, chat) {
     const showGrid = async () => new (await import("../media/grid.js")).Grid(home, chat).open();
     const ways = [
         { symbol: "image", text: t("Photos and videos"), act: showGrid },
+        { symbol: "star", text: t("Starred messages"), act: () => showStarred(home, chat) },
         { symbol: "search", text: t("Search in this chat"), act: () => go("search", chat) },
     ];
     const offer = () => {

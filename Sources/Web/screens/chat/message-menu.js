@@ -13,6 +13,7 @@ import { isEditable } from "./composer.js";
 import { deedsFor } from "./deeds.js";
 import { draftOf } from "./forward.js";
 import { isSent } from "./message.js";
+import { isPinned, pin } from "./pins.js";
 
 /** @typedef {import("../../history/entry.js").Entry} Entry */
 /** @typedef {import("../home/home.js").Home} Home */
@@ -140,6 +141,9 @@ export class MessageMenu {
             canAnswer && !this.#home.barrierOf(entry.chat)
                 && item([icon("reply", "flip"), t("Reply")], () => this.#composer.reply(entry)),
             ...uses.map((deed) => offer(deed)),
+            canAnswer && !this.#home.barrierOf(entry.chat)
+                && item([icon("pin"), isPinned(this.#home, entry) ? t("Unpin") : t("Pin")],
+                    () => void pin(this.#home, entry, !isPinned(this.#home, entry))),
             item([icon("select"), t("Select")], () => this.#choose([entry])),
             isInAlbum && item([icon("image"), t("Select the album")], () => this.#choose(album)),
             this.canEdit(entry) && item([icon("edit"), t("Edit")], () => this.#composer.edit(entry)),

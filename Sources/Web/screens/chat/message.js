@@ -1,6 +1,7 @@
 import { egg, icon, make, picture, speaker } from "../../elements/make.js";
 import { extrasOf } from "../../encryption/content.js";
 import { isCall } from "../../history/calls.js";
+import { isChosen } from "../../history/choices.js";
 import { mentionedIn } from "../../history/markup.js";
 import { ticks } from "../../history/ticks.js";
 import { number, t, tCount } from "../../languages/text.js";
@@ -140,6 +141,7 @@ function messageItem(home, entry, { isFirst, endsRun, isLastOwn, find }) {
             text, count: users.length, isMine: users.includes(home.user), names: users.map(nameOf).join(", "),
         })),
         isInGroup: isGroup(entry.chat) && !isMine, endsRun,
+        isStarred: isChosen(home.chats.get(entry.chat), "star", entry.message),
         file: entry.file, fileState: entry.fileState,
         canRepeat: entry.type === "text" && !!entry.loss && entry.loss.reason !== "accountDeleted"
             && !home.barrierOf(entry.chat),
@@ -200,6 +202,7 @@ function drawMessage(item, drawFile) {
             && make("button", { class: "text-btn small voters", type: "button", "data-voters": "" }, t("Who has voted")),
         isText && !item.file && !item.poll && make("p", {}, richText(item.text, item.mentions)),
         make("span", { class: "meta" }, item.isEdited && [t("Edited"), " "], item.lifetimeS > 0 && icon("timer", "s"),
+            item.isStarred && picture("i-star", "i s starred", t("Starred")),
             make("time", {}, item.time), tick && picture(`t-${tick.name}`, "t", tick.label)));
     const eggs = reactions.length > 0 && make("div", { class: "eggs" }, reactions.map((/** @type {any} */ reaction) =>
         make("button", {

@@ -21,6 +21,7 @@ import { HistoryWindow } from "./history-window.js";
 import { lookUpTools } from "./look-up.js";
 import { MessageMenu } from "./message-menu.js";
 import { drawItem, itemsOf } from "./message.js";
+import { PinBar } from "./pins.js";
 import { makePoll } from "./polls.js";
 
 /** @typedef {import("../../history/entry.js").Entry} Entry */
@@ -64,12 +65,14 @@ export class Room extends Pane {
     #drop = make("p", { class: "drop", hidden: true }, icon("image"), t("Let go to attach"));
     #entry = (/** @type {number} */ key) => this.#entries.find((entry) => entry.key === key);
     #choosing = new Choosing(this.home, this.#log, this.#entry);
+    #pins = new PinBar(this.home, this.name, (key) => void this.#reveal(key));
 
     begin() {
         const { home, name } = this;
         this.composer = new Composer(home, name, () => this.#editLast(), () => this.#toLatest());
         this.menu = new MessageMenu(home, this.composer, this.#entry, (entries) => this.#choosing.begin(entries));
-        fill(this, { class: "pane room", role: "region" }, this.#choosing.element, this.#head, this.#log, this.#drop,
+        fill(this, { class: "pane room", role: "region" }, this.#choosing.element, this.#head, this.#pins.element,
+            this.#log, this.#drop,
             make("div", { class: "foot" }, this.#jump, this.#hold, this.composer.element), this.menu.element);
         this.#messages.classList.toggle("group", isGroup(name));
         this.listen(home, "entries", ({ detail }) => this.#take(detail));
@@ -204,6 +207,7 @@ export class Room extends Pane {
     /** @param {import("../../history/store.js").Changed} changed */
     #take(changed) {
         this.#choosing.take(changed);
+        this.#pins.take(changed);
         const wasAtEnd = this.#isAtEnd;
         const quoted = [...this.#answered].filter(([id, entry]) =>
             changed.gone.includes(entry?.key ?? NaN) || changed.entries.some(({ message }) => message === id));
@@ -224,6 +228,7 @@ export class Room extends Pane {
 
     draw() {
         this.#drawHead();
+        this.#pins.draw();
         const wasAtEnd = this.#isAtEnd;
         this.#drawHold();
         if (!this.#isLoaded) return;

@@ -3,6 +3,7 @@ import { fillIn } from "../../elements/fill-in.js";
 import { egg, fill, make, refill, tool } from "../../elements/make.js";
 import { action, choice, person, section } from "../../elements/parts.js";
 import { selection } from "../../elements/selection.js";
+import { flags } from "../../history/choices.js";
 import { isolate, t, tCount } from "../../languages/text.js";
 import { readNames } from "../../typing/people.js";
 import { go, pathTo } from "../../wording/route.js";
@@ -11,6 +12,7 @@ import { lifetimes, span } from "../../wording/words.js";
 import { barrierSentence } from "../chat/barrier.js";
 import { makePoll } from "../chat/polls.js";
 import { richText } from "../chat/rich-text.js";
+import { switchTo } from "../chat/stars.js";
 import { isGroup } from "../home/home.js";
 import { naming } from "../list/finding.js";
 import { Pane } from "../pane.js";
@@ -85,9 +87,10 @@ export class Details extends Pane {
         const { home, name } = this;
         const chat = home.chats.get(name);
         const { lifetimeS = 0 } = chat ?? {};
-        /** @param {"isMuted" | "isPinned" | "isArchived"} key @param {string} symbol @param {string} text */
-        const mark = (key, symbol, text, hint = "") => choice({
-            symbol, text, hint, isOn: chat?.[key] ?? false, change: (isOn) => home.client.keep(name, { [key]: isOn }),
+        /** @param {keyof typeof flags} kind @param {string} symbol @param {string} text */
+        const mark = (kind, symbol, text, hint = "") => choice({
+            symbol, text, hint, isOn: chat?.[flags[kind]] ?? false,
+            change: (isOn) => this.attempt(() => switchTo(home, [{ chat: name, kind, isOn }])),
         });
         const times = lifetimes.includes(lifetimeS) ? lifetimes : [...lifetimes, lifetimeS];
         return [
@@ -98,10 +101,10 @@ export class Details extends Pane {
                     void home.client.send({ to: name, kind: "LIFETIME_CHANGE", body: { text: "" }, lifetimeS }),
             })], t("Everybody here can change this. It counts for what is written from then on.")),
             section("", [
-                mark("isMuted", "mute", t("Muted")),
-                mark("isPinned", "pin", t("Pinned")),
-                mark("isArchived", "archive", t("Archived"), t("A new message brings it back, unless it is muted.")),
-            ]),
+                mark("mute", "mute", t("Muted")),
+                mark("top", "pin", t("Pinned")),
+                mark("archive", "archive", t("Archived"), t("A new message brings it back, unless it is muted.")),
+            ], t("These count on all your browsers.")),
         ];
     }
 

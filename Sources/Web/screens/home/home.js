@@ -382,6 +382,8 @@ export class Home extends EventTarget {
         // The mark stays until the person has answered the warning.
         const hasNewHolder = before && (before.hasNewHolder || (answer.releasedAtMs ?? 0) > (before.releasedAtMs ?? 0));
         const known = { releasedAtMs: before?.releasedAtMs, hasNewHolder, ...answer, atMs: Date.now() };
+        const admins = answer.members?.flatMap((/** @type {any} */ { user, admin }) => (admin ? user : [])) ?? [];
+        Object.assign(known, { everAdmins: [...new Set([...before?.everAdmins ?? [], ...admins])] });
         this.known.set(name, known);
         this.#names = undefined;
         void this.client.know(name, known);

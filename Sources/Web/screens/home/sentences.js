@@ -156,6 +156,7 @@ export function preview(home, entry) {
     if (poll) return t("Poll: {question}", { question: poll.question });
     switch (entry.type) {
         case "gone":
+            if (entry.isByAdmin) return t("An admin deleted this message");
             if (entry.loss && entry.lifetimeS) return t("This message has disappeared");
             return isOwn ? t("You deleted this message") : t("{name} deleted this message", { name });
         case "unknown": return t("This message was made by a newer app");

@@ -26,13 +26,17 @@ export class Settings extends Pane {
     begin() {
         const language = make("button", { class: "row", type: "button", click: chooseLanguage },
             icon("globe"), make("span", { class: "grow" }, t("Language")));
+        const showStarred = () => this.attempt(async () => (await import("../chat/stars.js")).showStarred(this.home));
+        const starred = make("button", { class: "row", type: "button", click: showStarred },
+            icon("star"), make("span", { class: "grow" }, t("Starred messages")));
         const click = () => this.attempt(async () => (await import("./logout.js")).askToLogOut(this.home));
         const leave = make("button", { class: "row", type: "button", click },
             icon("leave", "flip"), make("span", { class: "grow" }, t("Log out")));
         fill(this, { class: "pane list", role: "navigation", "aria-label": t("Settings") },
             head(t("Settings"), { href: "#/", label: t("Back to chats") }), this.alert,
             make("div", { class: "scroll", tabindex: -1 },
-                make("ul", { class: "rows" }, [...this.#links, language, leave].map((row) => make("li", {}, row)))),
+                make("ul", { class: "rows" },
+                    [...this.#links, starred, language, leave].map((row) => make("li", {}, row)))),
             make("p", { class: "hint foot-note" },
                 t("You are {user} at {server}.", { user: this.home.user, server: location.host })));
         this.listen(window, "hashchange", () => this.draw());
