@@ -1,25 +1,42 @@
 import { result } from "./transaction.js";
 
-/** @typedef {import("./entry.js").Entry} Entry */
+/** @typedef {import("./entry.js").Entry & { file: import("./body.js").NamedFile }} FileEntry */
 
-const pageSize = 100;
+const pageSize = 50;
 
 /**
- * The entries of a chat that have a file, the latest first. Each step takes one transaction, and may find none. It reads
- * no other entry, so the cost follows the number of files and not that of messages.
- *
- * @param {import("./database.js").Database} database
- * @param {string} chat
- * @returns {AsyncGenerator<Entry[]>}
+ * The entries of a chat that have a file, as of now. No index has both the chat and the file, so it joins the keys of
+ * two. It reads no other entry, and only as far as its caller asks.
  */
-export async function* filesIn(database, chat) {
-    const all = await database.read("entries", (entries) => result(entries.index("file").getAllKeys()));
-    const keys = all.map(Number).sort((a, b) => b - a);
-    for (let start = 0; start < keys.length; start += pageSize) {
-        yield database.read("entries", async (entries) => {
-            const own = await Promise.all(keys.slice(start, start + pageSize)
-                .map((key) => result(entries.index("chat").getKey([chat, key]))));
-            return Promise.all(own.flatMap((key) => (key === undefined ? [] : result(entries.get(key)))));
-        });
+export class ChatFiles {
+    #database;
+    #chat;
+    /** Of the files in all chats, ascending. */
+    #keys;
+
+    /** @param {import("./database.js").Database} database @param {string} chat */
+    constructor(database, chat) {
+        this.#database = database;
+        this.#chat = chat;
+        this.#keys = database.read("entries", async (entries) =>
+            (await result(entries.index("file").getAllKeys())).map(Number).sort((a, b) => a - b));
+    }
+
+    /**
+     * Those before a key, or those from it on, the nearest first. Each step takes one transaction, and may find none.
+     *
+     * @param {number} [key]
+     * @param {"prev" | "next"} [direction]
+     * @returns {AsyncGenerator<FileEntry[]>}
+     */
+    async *pages(key = Infinity, direction = "prev") {
+        const keys = (await this.#keys).filter((each) => (each < key) === (direction === "prev"));
+        if (direction === "prev") keys.reverse();
+        for (let start = 0; start < keys.length; start += pageSize) {
+            const page = keys.slice(start, start + pageSize);
+            const found = await this.#database.read("entries", (entries) =>
+                Promise.all(page.map((each) => result(entries.index("chat").get([this.#chat, each])))));
+            yield found.filter((entry) => entry?.file && !entry.isFolded);
+        }
     }
 }

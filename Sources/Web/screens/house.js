@@ -89,6 +89,10 @@ export class House extends Pane {
         if (place === "join") {
             return void import("./details/group-invitation.js").then((links) => links.joinByLink(home, name, detail));
         }
+        if (place === "share") {
+            goInstead("");
+            return void import("./chat/shared-draft.js").then(({ offerShared }) => offerShared(home));
+        }
         const hasMain = ["chat", "request"].includes(place) || (place === "settings" && name !== "");
         const needed = [place, place === "settings" ? "page" : detail];
         this.setAttribute("aria-busy", `${!hasPanes(needed)}`);

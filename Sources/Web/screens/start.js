@@ -2,7 +2,7 @@ import { forgetAccount, keepAccount, loadAccount, retireAccount } from "../accou
 import { ask, toast } from "../elements/dialogs.js";
 import { button } from "../elements/parts.js";
 import { DatabaseClosed } from "../history/database.js";
-import { deleteLocalStores } from "../history/local-store.js";
+import { deleteLocalStores, preferences } from "../history/local-store.js";
 import { t } from "../languages/text.js";
 import { dropLink, goInstead, linkValues, route } from "../wording/route.js";
 import { endSubscription } from "../worker/subscription.js";
@@ -111,6 +111,7 @@ async function enter(account) {
 
 function leave() {
     localStorage.removeItem(marker);
+    preferences.delete("shared").catch(() => {});
     // The nodes have already forgotten the subscription.
     registration.then((current) => current && endSubscription(current)).catch(() => {});
 }

@@ -6,9 +6,10 @@ import { preferences } from "../history/local-store.js";
 
 /** @typedef {{ text: string, files: File[] }} Shared */
 
+/** `start.js` deletes it when the login ends. */
 const key = "shared";
 /** The page there asks for the chat. */
-const choicePath = "/#/search//share";
+const choicePath = "/#/share";
 
 /**
  * The answer for the form of the manifest; undefined for all other requests.
@@ -22,12 +23,14 @@ export function answerShare(request) {
     return keep(request).catch(() => choicePath).then((path) => Response.redirect(origin + path, 303));
 }
 
+const tokenNow = async () => (await loadAccount())?.token;
+
 /** @param {Request} request @returns {Promise<string>} Where the page opens. */
 async function keep(request) {
-    // Whoever logs in next must not find it.
-    if (!(await loadAccount())?.token) return "/";
     await preferences.delete(key);
     const form = await request.formData();
+    const token = await tokenNow();
+    if (!token) return "/";
     const [title, words, url] = ["title", "text", "url"].map((name) => form.get(name))
         .map((value) => (typeof value === "string" ? value.replaceAll("\r\n", "\n").trim() : ""));
     const files = form.getAll("files").flatMap((file) => (typeof file === "string" || !file.name ? [] : file));
@@ -35,7 +38,10 @@ async function keep(request) {
     const unsaid = (/** @type {string} */ part) => !words.includes(part) && part;
     const text = [files.length === 0 && unsaid(title), words, unsaid(url)].filter(Boolean).join("\n");
     if (text || files.length > 0) await storeFiles(files, (stored) => preferences.put(key, { text, files: stored }));
-    return choicePath;
+    if (await tokenNow() === token) return choicePath;
+    // A logout has come meanwhile. Whoever logs in next must not find it.
+    await preferences.delete(key);
+    return "/";
 }
 
 /** @returns {Promise<Shared | undefined>} It is then no longer stored. */

@@ -2,6 +2,7 @@ import { openDialog } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { person } from "../../elements/parts.js";
 import { number, t } from "../../languages/text.js";
+import { untilClosed, whileThere } from "./ended.js";
 import { pollOf } from "./polls.js";
 
 // Who has voted for what, and who has reacted with what.
@@ -27,8 +28,9 @@ export const answersTitle = (home, entry) => (pollOf(home, entry) ? t("Who has v
 export function showAnswers(home, entry) {
     const poll = pollOf(home, entry);
     const answers = [...(poll?.options ?? []), ...reactionsOf(entry, poll?.voters)];
-    openDialog(answersTitle(home, entry), make("div", { class: "rows", tabindex: 0 },
+    const dialog = openDialog(answersTitle(home, entry), make("div", { class: "rows", tabindex: 0 },
         answers.map(({ text, users }) => users.length > 0 && make("div", {},
             make("h3", { class: "over" }, make("bdi", {}, text), " · ", number(users.length)),
             make("ul", {}, users.map((user) => make("li", { class: "row" }, person(home, user))))))));
+    void whileThere(home, [entry], (signal) => untilClosed(dialog, signal));
 }

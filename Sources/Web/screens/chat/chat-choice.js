@@ -5,6 +5,7 @@ import { field, person } from "../../elements/parts.js";
 import { t } from "../../languages/text.js";
 import { matcher } from "../../typing/search.js";
 import { holdOf } from "../details/safety.js";
+import { untilClosed } from "./ended.js";
 
 /**
  * Asks for chats in which the person can write. Resolves when the dialog is closed: true if each chosen chat was taken.
@@ -15,10 +16,11 @@ import { holdOf } from "../details/safety.js";
  * @param {string} question.about What goes there.
  * @param {string} question.deed
  * @param {boolean} [question.isSingle]
+ * @param {AbortSignal} [question.signal] Closes the dialog.
  * @param {(chat: string) => Promise<unknown>} question.take After a failure, the person can try again.
  * @returns {Promise<boolean>}
  */
-export function chooseChats(home, { title, about, deed, isSingle, take }) {
+export async function chooseChats(home, { title, about, deed, isSingle, signal, take }) {
     const chats = home.list.filter(({ name }) => !home.barrierOf(name) && !holdOf(home, name)).map(({ name }) => {
         const box = make("input", { type: isSingle ? "radio" : "checkbox", name: "chat" });
         return { name, box, row: make("label", { class: "row" }, person(home, name), box) };
@@ -48,5 +50,6 @@ export function chooseChats(home, { title, about, deed, isSingle, take }) {
             make("div", { class: "rows targets" }, chats.map(({ row }) => row)),
         ],
     });
-    return new Promise((resolve) => filter.closest("dialog")?.addEventListener("close", () => resolve(isTaken)));
+    await untilClosed(/** @type {HTMLDialogElement} */ (filter.closest("dialog")), signal);
+    return isTaken;
 }

@@ -1,7 +1,7 @@
 import { addLayer } from "../../elements/layers.js";
 import { fill, make, refill, tool } from "../../elements/make.js";
 import { t, tCount } from "../../languages/text.js";
-import { deedsFor } from "./deeds.js";
+import { deedsFor, hidesDisappearing } from "./deeds.js";
 
 /** @typedef {import("../../history/entry.js").Entry} Entry */
 
@@ -12,6 +12,7 @@ export class Choosing {
     #chosen = /** @type {Map<number, Entry>} */ (new Map());
     #count = make("h1", { "aria-live": "polite" });
     #tools = make("div", { class: "tools" });
+    #note = make("p", { class: "hint", role: "status" });
     #home;
     #log;
     #find;
@@ -26,7 +27,7 @@ export class Choosing {
         this.#log = log;
         this.#find = find;
         fill(this.element, { keydown: (/** @type {KeyboardEvent} */ event) => this.#press(event) },
-            tool("close", t("Close"), { click: () => this.#end() }), this.#count, this.#tools);
+            tool("close", t("Close"), { click: () => this.#end() }), this.#count, this.#tools, this.#note);
         log.addEventListener("keydown", (event) => this.#press(event), { capture: true });
         for (const type of ["click", "contextmenu"]) {
             log.addEventListener(type, (event) => this.#isOn && this.#toggle(event), { capture: true });
@@ -74,8 +75,10 @@ export class Choosing {
         const entries = [...this.#chosen.values()].sort((a, b) => a.key - b.key);
         const { uses, deletion } = deedsFor(this.#home, entries, () => this.#end());
         this.#count.textContent = tCount(entries.length, "{count} selected", "{count} selected");
-        refill(this.#tools, [...uses, deletion].map(({ symbol, label, isPossible, act }) =>
-            tool(symbol, label, { id: `all-${symbol}`, flip: symbol === "forward", disabled: !isPossible, click: act })));
+        this.#note.textContent = hidesDisappearing(entries)
+            ? t("Disappearing messages are not passed on together.") : "";
+        refill(this.#tools, [...uses, deletion].map(({ symbol, label, isPossible, act }) => tool(symbol, label,
+            { id: `all-${symbol}`, flip: symbol === "forward", disabled: !isPossible, click: act })));
         this.mark();
     }
 

@@ -1,6 +1,7 @@
 import { ask, copy } from "../../elements/dialogs.js";
 import { t, tCount } from "../../languages/text.js";
 import { canShare, saveFiles, share } from "../media/handing-out.js";
+import { whileThere } from "./ended.js";
 import { forward } from "./forward.js";
 import { isSent } from "./message.js";
 
@@ -9,9 +10,13 @@ import { isSent } from "./message.js";
 /** @typedef {import("../../history/entry.js").Entry} Entry */
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {{ symbol: string, label: string, isPossible: boolean, act: () => void }} Deed */
+/** @typedef {(signal: AbortSignal) => Promise<boolean>} Act Resolves with whether it has worked. */
 
 /** Nodes take a deletion for 48 hours. */
 const deletableForMs = 48 * 3600_000;
+
+/** @param {Entry[]} entries Among several, a message that disappears would get a lasting copy without a thought. */
+export const hidesDisappearing = (entries) => entries.length > 1 && entries.some(({ lifetimeS }) => lifetimeS);
 
 /**
  * @param {Home} home
@@ -20,20 +25,23 @@ const deletableForMs = 48 * 3600_000;
  * @returns {{ uses: Deed[], deletion: Deed }}
  */
 export function deedsFor(home, entries, done) {
-    /** @param {string} symbol @param {string} label @param {boolean} fits @param {() => Promise<boolean>} act */
-    const deed = (symbol, label, fits, act) =>
-        ({ symbol, label, isPossible: fits && entries.length > 0, act: async () => await act() && done?.() });
+    /** @type {(symbol: string, label: string, fits: boolean, act: Act) => Deed} */
+    const deed = (symbol, label, fits, act) => ({
+        symbol, label, isPossible: fits && entries.length > 0,
+        act: async () => await whileThere(home, entries, act) && done?.(),
+    });
     const areWhole = entries.every(({ type }) => type === "text");
     const texts = entries.filter(({ type, file }) => type === "text" && !file);
     const files = entries.filter(({ file }) => file);
     const text = () => textOf(home, texts);
+    const [mayCopy, mayLeave] = [!hidesDisappearing(entries), !entries.some(({ lifetimeS }) => lifetimeS)];
     return {
         uses: [
-            deed("forward", t("Forward"), areWhole, () => forward(home, entries)),
-            deed("copy", t("Copy text"), texts.length > 0, () => copy(text()).then(() => true)),
-            deed("download", t("Save"), files.length > 0, () => saveFiles(home, files)),
-            ...("share" in navigator
-                ? [deed("share", t("Share"), areWhole && canShare(files), () => share(home, files, text()))] : []),
+            deed("forward", t("Forward"), mayCopy && areWhole, (signal) => forward(home, entries, signal)),
+            deed("copy", t("Copy text"), mayCopy && texts.length > 0, () => copy(text()).then(() => true)),
+            deed("download", t("Save"), mayLeave && files.length > 0, (signal) => saveFiles(home, files, signal)),
+            ...("share" in navigator ? [deed("share", t("Share"), mayLeave && areWhole && canShare(files),
+                (signal) => share(home, files, text(), signal))] : []),
         ],
         deletion: deed("trash", t("Delete"), entries.every((entry) => isSent(home, entry) || entry.refused),
             () => remove(home, entries)),

@@ -14,21 +14,23 @@ import { chooseChats } from "./chat-choice.js";
  *
  * @param {Home} home
  * @param {Entry[]} entries Oldest first.
+ * @param {AbortSignal} signal One of them is no more.
  */
-export async function forward(home, entries) {
+export async function forward(home, entries, signal) {
     /** @type {Map<string, Copies>} */
     const copies = new Map();
     const isDone = await chooseChats(home, {
-        title: t("Forward to"), deed: t("Forward"),
+        title: t("Forward to"), deed: t("Forward"), signal,
         about: entries.length === 1 ? preview(home, entries[0])
             : tCount(entries.length, "{count} message", "{count} messages"),
         take(to) {
             const own = copies.get(to) ?? new Copies(home, entries, to);
             copies.set(to, own);
-            return own.send();
+            return own.send(signal);
         },
     });
     if (isDone) toast(t("Forwarded"));
+    else if (signal.aborted) toast(t("A message has disappeared, or was deleted."));
     return isDone;
 }
 
@@ -49,11 +51,12 @@ class Copies {
         this.#to = to;
     }
 
-    /** No message leaves before the server has all files. */
-    async send() {
+    /** @param {AbortSignal} signal No message leaves before the server has all files, or after this has aborted. */
+    async send(signal) {
         for (const entry of this.#entries.slice(this.#drafts.length)) {
             const draft = await draftOf(this.#home, entry, this.#to);
             this.#drafts.push({ ...draft, forwarded: true, album: this.#albumOf(entry) });
+            signal.throwIfAborted();
         }
         for (; this.#sent < this.#drafts.length; this.#sent++) await this.#home.send(this.#drafts[this.#sent]);
     }

@@ -11,9 +11,9 @@ import { go } from "../../wording/route.js";
  * @param {string} chat
  */
 export function lookUpTools(home, chat) {
-    const showGrid = async () => new (await import("../media/grid.js")).Grid(home, chat).open();
+    const showGrid = async () => (await import("../media/grid.js")).openGrid(home, chat);
     const ways = [
-        { symbol: "image", text: t("Photos and videos"), act: showGrid },
+        { symbol: "image", text: t("Photos and files"), act: showGrid },
         { symbol: "search", text: t("Search in this chat"), act: () => go("search", chat) },
     ];
     const offer = () => {

@@ -196,8 +196,8 @@ function drawMessage(item, drawFile) {
         isText && item.file && drawFile(item),
         !isText && make("p", {}, icon(symbols[item.type] ?? "alert", "s"), item.text),
         item.poll && drawPoll(item.poll, item.canVote && !item.isPreview),
-        item.poll?.voters.length > 0 && !item.isPreview
-            && make("button", { class: "text-btn small voters", type: "button", "data-voters": "" }, t("Who has voted")),
+        item.poll?.voters.length > 0 && !item.isPreview && make("button",
+            { class: "text-btn small voters", type: "button", "data-voters": "" }, t("Who has voted")),
         isText && !item.file && !item.poll && make("p", {}, richText(item.text, item.mentions)),
         make("span", { class: "meta" }, item.isEdited && [t("Edited"), " "], item.lifetimeS > 0 && icon("timer", "s"),
             make("time", {}, item.time), tick && picture(`t-${tick.name}`, "t", tick.label)));

@@ -4,6 +4,7 @@ import { safeName } from "../../files/file-name.js";
 import { t } from "../../languages/text.js";
 import { go } from "../../wording/route.js";
 import { takeShared } from "../../worker/shared.js";
+import { loadPanes } from "../panes.js";
 import { chooseChats } from "./chat-choice.js";
 
 /**
@@ -12,7 +13,9 @@ import { chooseChats } from "./chat-choice.js";
  * @param {import("../home/home.js").Home} home
  */
 export async function offerShared(home) {
-    const shared = await takeShared().catch(() => undefined);
+    // The dialog needs the style sheets of a chat.
+    const [shared] = await Promise.all([takeShared().catch(() => undefined), loadPanes(["chat"])]);
+    if (home.isClosed) return;
     if (!shared) {
         const reason = t("Nothing has arrived. Share it again, or attach it in the chat.");
         openDialog(t("Share"), make("p", { class: "hint no", role: "alert" }, reason));

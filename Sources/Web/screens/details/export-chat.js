@@ -10,7 +10,7 @@ import { t, tCount } from "../../languages/text.js";
 import { explain } from "../../wording/words.js";
 import { troubleOf } from "../chat/delivery.js";
 import { isLine, preview } from "../home/sentences.js";
-import { nameOf, saveAs } from "../media/file-loading.js";
+import { fileTitleOf, nameOf, saveAs } from "../media/file-loading.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {import("../../history/entry.js").Entry} Entry */
@@ -31,7 +31,7 @@ export async function exportChat(home, chat) {
     });
     if (!answer) return;
     const entries = (await home.client.entries(chat, Infinity)).filter(({ lifetimeS }) => !lifetimeS);
-    const title = `Roost ${home.titleOf(chat).replace(/[\\/]/g, " ")}`;
+    const title = fileTitleOf(home, chat);
     if (answer === "text") return saveAs(safeName(`${title}.txt`), linesOf(home, entries), "text/plain;charset=utf-8");
     const status = make("p", { class: "soft", role: "status" });
     const dialog = openDialog(t("Export chat"), status);

@@ -1,6 +1,5 @@
 import { icon, make } from "../../elements/make.js";
 import { button, fileLabel } from "../../elements/parts.js";
-import { toHex } from "../../encryption/bytes.js";
 import { describe } from "../../files/description.js";
 import { isVisual, kindOf } from "../../files/kinds.js";
 import { copyOf, fileOf, storeFiles } from "../../files/stored-file.js";
@@ -9,6 +8,7 @@ import { DatabaseClosed } from "../../history/database.js";
 import { localStore } from "../../history/local-store.js";
 import { t } from "../../languages/text.js";
 import { explain, size } from "../../wording/words.js";
+import { newAlbum } from "../media/albums.js";
 
 /**
  * A file on its way to the server, as it is stored.
@@ -92,7 +92,7 @@ export class Uploads {
         /** @type {Upload[]} */
         const uploads = [];
         const visuals = files.filter((file) => isVisual(describe(file)));
-        const album = toHex(crypto.getRandomValues(new Uint8Array(8)));
+        const album = newAlbum();
         const nowMs = Date.now();
         try {
             for (const [i, file] of [...files.filter((file) => !visuals.includes(file)), ...visuals].entries()) {

@@ -2,8 +2,9 @@ import { egg, fill, follow, icon, make, picture, tool } from "../../elements/mak
 import { search } from "../../history/search.js";
 import { t } from "../../languages/text.js";
 import { fold, matcher, wordsOf } from "../../typing/search.js";
-import { goInstead, pathTo, route } from "../../wording/route.js";
+import { pathTo, route } from "../../wording/route.js";
 import { listTime } from "../../wording/words.js";
+import { endedIn } from "../chat/ended.js";
 import { preview } from "../home/sentences.js";
 import { Pane } from "../pane.js";
 
@@ -50,19 +51,15 @@ export class Search extends Pane {
             this.#timer = setTimeout(() => this.#search(), pauseMs);
         });
         this.listen(this.#messages, "click", () => opened.set(this.home, { chat: this.name, text: this.#text }));
+        this.listen(this.home, "entries", ({ detail }) => this.#forget(endedIn(detail)));
         this.listen(window, "hashchange", () => this.#aim());
         this.#aim();
     }
 
     #aim() {
         const { home } = this;
-        const [place, chat = "", detail] = route();
+        const [place, chat = ""] = route();
         if (place !== "search") return;
-        if (detail === "share") {
-            goInstead("");
-            void import("../chat/shared-draft.js").then(({ offerShared }) => offerShared(home));
-            return;
-        }
         this.name = chat;
         const label = chat ? t("Search in {title}", { title: home.titleOf(chat) }) : t("Search chats and messages");
         const back = chat ? t("Close") : t("Back to chats");
@@ -74,6 +71,15 @@ export class Search extends Pane {
         this.#field.placeholder = chat && label;
         this.#field.focus();
         this.#field.select();
+        void this.#search();
+    }
+
+    /** @param {Set<number>} keys */
+    #forget(keys) {
+        if (!this.#found.some(({ key }) => keys.has(key))) return;
+        this.#found = this.#found.filter(({ key }) => !keys.has(key));
+        this.draw();
+        // A search that is on its way would show them again.
         void this.#search();
     }
 

@@ -29,6 +29,9 @@ export class Unreadable extends Error {}
 /** @param {NamedFile} file */
 export const nameOf = (file) => safeName(file.name || fileName(file));
 
+/** @param {Home} home @param {string} chat Names a file that holds messages of this chat. */
+export const fileTitleOf = (home, chat) => `Roost ${home.titleOf(chat).replace(/[\\/]/g, " ")}`;
+
 /** @param {NamedFile} file */
 export const keyOf = (file) => `${file.id} ${file.key}`;
 

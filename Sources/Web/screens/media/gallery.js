@@ -1,59 +1,18 @@
 import { open } from "../../elements/dialogs.js";
 import { fill, make, showBlob, tool } from "../../elements/make.js";
-import { isVisual, kindOf } from "../../files/kinds.js";
+import { kindOf } from "../../files/kinds.js";
 import { t } from "../../languages/text.js";
 import { clock, dayName } from "../../wording/words.js";
 import { loadPicture, nameOf, previewBlob, save, showProblem } from "./file-loading.js";
 import { playFile } from "./playback.js";
+import { Reel } from "./reel.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
-/** @typedef {import("../../history/entry.js").Entry} Entry */
-/** @typedef {Entry & { file: import("../../history/body.js").NamedFile }} Visual */
+/** @typedef {import("./reel.js").Visual} Visual */
 
-const pageSize = 500;
 const swipePx = 60;
 /** The lower edge of a video holds its slider. */
 const controlsPx = 80;
-
-/** @param {Entry} entry */
-const albumOf = ({ author, album }) => `${author} ${album}`;
-
-/** The photos and videos of a chat, the latest first. They are read from the history as far as they are needed. */
-class Reel {
-    visuals = /** @type {Visual[]} */ ([]);
-    captions = /** @type {Map<string, Entry>} */ (new Map());
-    /** Zero when everything is read. */
-    #before = Infinity;
-    #reading = Promise.resolve();
-    #read;
-
-    /** @param {(before: number) => Promise<Entry[]>} read */
-    constructor(read) {
-        this.#read = read;
-    }
-
-    /** @param {number} key Reads until there is a photo or a video with this key or a lower one. */
-    reach(key) {
-        this.#reading = this.#reading.then(async () => {
-            while (this.#before > 0 && (this.visuals.at(-1)?.key ?? Infinity) > key) {
-                const entries = await this.#read(this.#before);
-                this.#before = entries.length < pageSize ? 0 : entries[0].key;
-                for (const entry of entries.reverse()) {
-                    if (entry.file && isVisual(entry.file)) this.visuals.push({ ...entry, file: entry.file });
-                    else if (entry.album && entry.text) this.captions.set(albumOf(entry), entry);
-                }
-            }
-        });
-        return this.#reading;
-    }
-
-    /** @param {import("../../history/store.js").Changed} changed */
-    forget({ entries, gone }) {
-        const keys = new Set([...gone, ...entries.filter(({ type }) => type === "gone").map(({ key }) => key)]);
-        this.visuals = this.visuals.filter(({ key }) => !keys.has(key));
-        for (const [album, { key }] of this.captions) if (keys.has(key)) this.captions.delete(album);
-    }
-}
 
 class Gallery {
     #title = make("h2", { id: "photo-title", tabindex: -1, autofocus: true, "aria-live": "polite" });
@@ -123,7 +82,7 @@ class Gallery {
     /** @param {Visual} entry */
     show(entry) {
         const home = this.#home;
-        const { file, author, atMs, key } = entry;
+        const { file, author, atMs } = entry;
         this.#shown = entry;
         this.#left.abort();
         this.#left = new AbortController();
@@ -150,11 +109,11 @@ class Gallery {
             }, fail);
         }
         this.#drawAround();
-        this.#reel.reach(key - 1).then(() => this.#drawAround(), fail);
+        this.#reel.surround(entry).then(() => this.#drawAround(), fail);
     }
 
     #drawAround() {
-        this.#caption.textContent = this.#reel.captions.get(albumOf(this.#shown))?.text ?? nameOf(this.#shown.file);
+        this.#caption.textContent = this.#reel.captionOf(this.#shown) ?? nameOf(this.#shown.file);
         // A disabled button would lose the focus, and the arrow keys with it.
         fill(this.#earlier, { "aria-disabled": !this.#neighbour(1) });
         fill(this.#later, { "aria-disabled": !this.#neighbour(-1) });
@@ -186,7 +145,7 @@ class Gallery {
  * @param {number} key
  */
 export async function openGallery(home, chat, key) {
-    const reel = new Reel((before) => home.client.entries(chat, pageSize, before));
+    const reel = new Reel(home.client.database, chat, key);
     await reel.reach(key);
     const first = reel.visuals.find((entry) => entry.key === key);
     if (first && !document.querySelector(".viewer[open]")) new Gallery(home, reel, first).show(first);

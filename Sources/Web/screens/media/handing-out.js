@@ -1,10 +1,10 @@
 import { ask, openDialog } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { safeName } from "../../files/file-name.js";
-import { safeType, unknownType } from "../../files/kinds.js";
+import { kindOf, safeType, unknownType } from "../../files/kinds.js";
 import { Zip } from "../../files/zip.js";
 import { t, tCount } from "../../languages/text.js";
-import { explainFile, loadFile, nameOf, saveAs } from "./file-loading.js";
+import { explainFile, fileTitleOf, loadFile, nameOf, saveAs } from "./file-loading.js";
 
 // Gives the files of messages to the device: to its downloads, or to another app. Each deed says whether it has worked.
 
@@ -18,8 +18,9 @@ const quietMs = 400;
 /** @param {Entry[]} entries */
 const filesOf = (entries) => entries.flatMap(({ file }) => file ?? []);
 
-/** @param {NamedFile} file @param {Blob[]} content */
-const asFile = (file, ...content) => new File(content, nameOf(file), { type: safeType(file) });
+/** @param {NamedFile} file @param {Blob[]} content Browsers share only types that they know, such as that of a PDF. */
+const asFile = (file, ...content) =>
+    new File(content, nameOf(file), { type: (kindOf(file) === "file" && file.mediaType) || safeType(file) });
 
 /** @param {string} title @param {string} reason */
 const tell = (title, reason) => void openDialog(title, make("p", { class: "hint no", role: "alert" }, reason));
@@ -30,13 +31,14 @@ const tell = (title, reason) => void openDialog(title, make("p", { class: "hint 
  * @param {Home} home
  * @param {Entry[]} entries
  * @param {string} title
+ * @param {AbortSignal} signal
  */
-async function gather(home, entries, title) {
+async function gather(home, entries, title, signal) {
     const [named, files] = [filesOf(entries), /** @type {File[]} */ ([])];
     const status = make("p", { class: "soft", role: "status" });
     let dialog = /** @type {HTMLDialogElement | undefined} */ (undefined);
     const timer = setTimeout(() => (dialog = openDialog(title, status)), quietMs);
-    const isWanted = () => dialog?.open ?? true;
+    const isWanted = () => !signal.aborted && !home.isClosed && (dialog?.open ?? true);
     try {
         for (const file of named) {
             const left = named.length - files.length;
@@ -59,15 +61,16 @@ async function gather(home, entries, title) {
  *
  * @param {Home} home
  * @param {Entry[]} entries Each has a file.
+ * @param {AbortSignal} signal
  */
-export async function saveFiles(home, entries) {
-    const files = await gather(home, entries, t("Save"));
+export async function saveFiles(home, entries, signal) {
+    const files = await gather(home, entries, t("Save"), signal);
     if (!files) return false;
     if (files.length === 1) {
         saveAs(files[0].name, files, unknownType);
         return true;
     }
-    const name = safeName(`Roost ${home.titleOf(entries[0].chat).replace(/[\\/]/g, " ")}.zip`);
+    const name = safeName(`${fileTitleOf(home, entries[0].chat)}.zip`);
     let zip = new Zip();
     for (const [i, file] of files.entries()) {
         await zip.add(`${`${i + 1}`.padStart(`${files.length}`.length, "0")} ${file.name}`, file, entries[i].atMs);
@@ -86,15 +89,17 @@ export const canShare = (entries) =>
  * @param {Home} home
  * @param {Entry[]} entries Each has a file.
  * @param {string} text
+ * @param {AbortSignal} signal
  */
-export async function share(home, entries, text) {
-    const files = await gather(home, entries, t("Share"));
+export async function share(home, entries, text, signal) {
+    const files = await gather(home, entries, t("Share"), signal);
     if (!files) return false;
     // A browser shares only for a few seconds after a press.
     if (/** @type {any} */ (navigator).userActivation?.isActive === false && !await ask({
         title: t("Share"), text: t("The files are ready."), keep: t("Not now"),
         choices: [{ value: "share", text: t("Share") }],
     })) return false;
+    if (signal.aborted) return false;
     try {
         await navigator.share({ ...(text && { text }), ...(files.length > 0 && { files }) });
         return true;
