@@ -89,6 +89,15 @@ def chats(world, mira, jonas, ada):
     mira.say("Six chairs and a crate. Who has a bench?")
     mira.see(".seen", "Read by 2")
     yield "group", mira
+    for item in "Star", "Pin":
+        mira.choose(item)
+    mira.see(".pins", "Six chairs")
+    yield "pinned", mira
+    mira.go("settings")
+    mira.push("Starred messages")
+    mira.see("dialog li")
+    yield "starred", mira
+    mira.click("dialog a")
     mira.click(".seen")
     mira.see("dialog li")
     yield "readers", mira

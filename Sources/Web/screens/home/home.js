@@ -27,12 +27,9 @@ const watchedMax = 250;
 /** Names the device in `localStorage` that the person logs out. */
 const leaving = "roost leaving";
 /** The same for the device whose account the person deletes. */
-const deleting = "roost deleting";
+export const deletingKey = "roost deleting";
 /** The same for the device whose keys cannot be read. */
 const keyless = "roost keyless";
-const deletingTriesMax = 5;
-/** The close code of the nodes for a removed device. */
-const removedCode = 4007;
 /** Errors that can last for hours. The message waits and goes out by itself. */
 const delays = ["MAILBOX_FULL", "DISK_FULL"];
 
@@ -187,40 +184,7 @@ export class Home extends EventTarget {
 
     /** The person has asked to delete the account, in any tab. */
     get isDeleting() {
-        return localStorage.getItem(deleting) === this.account.device;
-    }
-
-    /** @param {string} password */
-    async deleteAccount(password) {
-        localStorage.setItem(deleting, this.account.device);
-        const deletion = this.#requestDeletion(password);
-        this.deletion = deletion.then(() => true, () => false);
-        try {
-            await deletion;
-        } catch (error) {
-            if (!this.isClosed) localStorage.removeItem(deleting);
-            throw error;
-        }
-        // Without a connection, nothing else would tell the tabs.
-        this.client.stop(removedCode, "the account is deleted");
-    }
-
-    /**
-     * After a failure the account may be closed, and only this token can complete its deletion.
-     *
-     * @param {string} password
-     */
-    async #requestDeletion(password) {
-        for (let attempt = 1; ; attempt++) {
-            try {
-                return await this.api.delete("me", { password });
-            } catch (error) {
-                const code = error instanceof Refusal ? error.code : "";
-                if (code === "UNAUTHENTICATED" && attempt > 1) return undefined;
-                if (!["UNAVAILABLE", "OFFLINE"].includes(code) || attempt === deletingTriesMax) throw error;
-                await new Promise((resolve) => setTimeout(resolve, attempt * 1000));
-            }
-        }
+        return localStorage.getItem(deletingKey) === this.account.device;
     }
 
     /**

@@ -6,6 +6,7 @@ import { t } from "../../languages/text.js";
 import { typedEmail, typedMobile } from "../list/finding.js";
 import { askPassword, changePassword, connectProvider, signOnOf } from "../login/proof.js";
 import { Pane } from "../pane.js";
+import { deleteAccount } from "./account-deletion.js";
 import { notificationsPage } from "./browser-settings.js";
 import { devicesPage } from "./devices.js";
 import { invitationsPage } from "./invitations.js";
@@ -130,7 +131,7 @@ export class SettingsPage extends Pane {
                 + "name out again. What others have received stays with them."),
             more: [make("p", { class: "hint" },
                 t("The server keeps encrypted backups of your chats for 14 more days, in case of a theft."))],
-            act: (password) => this.home.deleteAccount(password),
+            act: (password) => deleteAccount(this.home, password),
         });
     }
 
