@@ -1,6 +1,5 @@
 import { formats, noteOf } from "../encryption/body.js";
 import { toBase64 } from "../encryption/bytes.js";
-import { openMessage } from "../encryption/message.js";
 import { states } from "../encryption/report.js";
 import { placeOf } from "../history/entry.js";
 import { learnBlocks, noteArrival, noteRefusal, wasBlocked } from "./blocks.js";
@@ -251,28 +250,4 @@ async function openUnread(state) {
         state.unread.delete(id);
         await open(state, { ...incoming, hasWaited: true });
     }
-}
-
-/**
- * Decrypts the messages of a request and changes nothing: they arrive again when the person accepts.
- *
- * @param {State} state
- * @param {string} from
- * @param {any[]} frames
- */
-export async function preview(state, from, frames) {
-    const { own, nowMs, self: { prekeys } } = state;
-    let contacts = await state.contactsOf(from);
-    const messages = [];
-    for (const incoming of frames.map((frame) => incomingOf(state, frame))) {
-        if (wasBlocked(state, incoming)) continue;
-        try {
-            const opened = await openMessage({ ...incoming, own, from, to: own.user, contacts, prekeys, nowMs });
-            contacts = new Map([...contacts, ...opened.contacts]);
-            messages.push({ ...incoming.place, content: opened.content });
-        } catch (error) {
-            if (codeOf(error) && !incoming.kind) messages.push({ ...incoming.place, content: { type: "waiting" } });
-        }
-    }
-    return messages;
 }

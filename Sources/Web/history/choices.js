@@ -1,4 +1,5 @@
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
+import { wakes } from "./entry.js";
 import { collect, result } from "./transaction.js";
 import { goneKey } from "./witness.js";
 
@@ -133,12 +134,10 @@ export class Choices {
     }
 
     /** @param {Chat} chat Whether a message has brought it back from the archive. */
-    async #isWoken({ name, isMuted = false, choices: { archive, mute } = {} }) {
-        const wasMuted = (/** @type {number} */ atMs) => (atMs > (mute?.atMs ?? 0) ? isMuted : !isMuted);
-        const wakes = (/** @type {Entry} */ { type, atMs, isFolded, isMention }) =>
-            atMs > archive.atMs && type !== "event" && !isFolded && (isMention || !wasMuted(atMs));
+    async #isWoken(chat) {
+        const { name } = chat;
         const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([name, 0], [name, Infinity]), "prev");
-        return (await collect(cursor, 100)).some(wakes);
+        return (await collect(cursor, 100)).some((entry) => entry.type !== "event" && wakes(chat, entry));
     }
 }
 

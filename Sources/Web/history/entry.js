@@ -162,5 +162,14 @@ export const plainText = ({ text, file }) => (file ? (file.name ?? "") : text);
 export const begun = (entry, hasBegun) => hasBegun && entry.lifetimeS && !entry.endsAtMs
     ? { ...entry, endsAtMs: Date.now() + entry.lifetimeS * 1000 } : entry;
 
+/**
+ * Whether a message brings its chat back from the archive. The choices may have overtaken it.
+ *
+ * @param {import("./store.js").Chat} chat
+ * @param {Pick<Entry, "atMs" | "isFolded" | "isMention">} entry
+ */
+export const wakes = ({ isMuted, choices: { archive, mute } = {} }, { atMs, isFolded, isMention }) =>
+    atMs > (archive?.atMs ?? 0) && !isFolded && (isMention || (atMs > (mute?.atMs ?? 0) ? !isMuted : isMuted));
+
 /** @param {Entry} entry */
 export const isPlaceholder = ({ type }) => type === "waiting" || type === "lost";

@@ -1,7 +1,7 @@
 import { toBase64 } from "../encryption/bytes.js";
 import { isControl } from "../encryption/content.js";
 import { signalled } from "./calls.js";
-import { begun, changed, entryOf, isPlaceholder } from "./entry.js";
+import { begun, changed, entryOf, isPlaceholder, wakes } from "./entry.js";
 import { setLifetime } from "./lifetimes.js";
 import { streamOf } from "./store.js";
 import { hasTwoTicks, ticks } from "./ticks.js";
@@ -256,8 +256,7 @@ export class Messages {
         if (entry.lifetimeS && entry.id === undefined && !isForbidden) setLifetime(chat, entry.lifetimeS, 0);
         if (unread && isForbidden) entry.isFolded = true;
         else if (unread && entry.isMention) chat.isMentioned = true;
-        const isLater = entry.id || entry.atMs > (chat.choices?.archive?.atMs ?? 0);
-        if (isLater && !entry.isFolded && (!chat.isMuted || entry.isMention)) chat.isArchived &&= false;
+        if (wakes(chat, entry)) chat.isArchived &&= false;
         if (waiting) {
             // Nobody has seen the text yet.
             const isNew = unread && entry.type === "text" && !waiting.unread;

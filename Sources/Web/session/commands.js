@@ -1,18 +1,14 @@
 import { Refusal } from "../api/api.js";
-import { write } from "../device/drafts.js";
 import { fetchGroup, fetchKeys } from "../device/fetching.js";
 import { agreeToGroup } from "../device/groups.js";
 import { acceptHolder } from "../device/going-back.js";
 import { agreeToPerson } from "../device/keys.js";
 import { firstEntry } from "../device/own-keys.js";
-import { preview } from "../device/receiving.js";
 import { reporting } from "../device/reports.js";
 import { groupOf, isGroup } from "../device/state.js";
 import { waitingKeys } from "../device/trust.js";
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { isRecoveryCode, isSameDevice, makeEntry } from "../encryption/chain.js";
-import { entryOf } from "../history/entry.js";
-import { readFrame } from "../protocol/frames.js";
 import { load } from "./late.js";
 
 /** @typedef {import("../device/state.js").State} State */
@@ -36,12 +32,6 @@ const triesMax = 5;
 /** @param {unknown} error @param {number} attempt */
 function passOnUnlessChanged(error, attempt) {
     if (!(error instanceof Refusal && error.code === "CHANGED_MEANWHILE" && attempt < triesMax)) throw error;
-}
-
-/** @param {unknown} error Only a failure that may pass is worth another attempt. */
-function passOnUnlessFinal(error) {
-    const passing = ["OFFLINE", "UNAVAILABLE", "OVERLOADED", "RATE_LIMITED"];
-    if (!(error instanceof Refusal) || passing.includes(error.code)) throw error;
 }
 
 /**
@@ -245,10 +235,8 @@ export class Commands {
     /** @param {string} from @returns {Promise<import("../history/entry.js").Entry[]>} */
     async previewRequest(from) {
         const [{ first }] = await Promise.all([this.#api.get(`requests/${from}`), this.#chain(from)]);
-        const frames = first.map((/** @type {object} */ frame) => readFrame(JSON.stringify(frame)).message);
-        return this.#do(async (state) => (await preview(state, from, frames))
-            .filter(({ content }) => ["text", "file", "waiting", "unknown"].includes(content.type))
-            .map((message, key) => ({ ...entryOf(message, state.user, state.nowMs), key })));
+        const { preview } = await load("../device/preview.js");
+        return this.#do((state) => preview(state, from, first));
     }
 
     /** @param {string} name @param {string[]} members */
@@ -308,34 +296,9 @@ export class Commands {
     async repairGroups() {
         for (const [group, { repair }] of await this.#do((state) => state.groups.entries)) {
             if (!repair) continue;
-            await this.#repair(group, repair).catch(passOnUnlessFinal);
+            await (await load("./group-repair.js")).repairGroup(this.#means, this, group, repair);
             await this.#do((state) => state.groups.change(group, { repair: undefined }));
         }
-    }
-
-    /** @param {string} group @param {NonNullable<import("../device/state.js").Group["repair"]>} repair */
-    async #repair(group, { known, version }) {
-        const own = await this.#own();
-        /** @type {{ members: { user: string, admin: boolean, since: string }[], version: string, hasLink: boolean }} */
-        const shown = await this.#api.get(`groups/${group}`);
-        const isAdmin = shown.members.some(({ user, admin }) => admin && user === own.user);
-        if (!isAdmin) return;
-        // In a later version the link may be a new one.
-        if (Number(shown.version) === version && shown.hasLink && !known.openLink) await this.closeLink(group);
-        for (const { user, since } of shown.members) {
-            if (Number(since) === version && !known.members.includes(user)) {
-                await this.removeMember(group, user).catch(passOnUnlessFinal);
-            }
-        }
-        await this.#list(group, Number((await this.#api.get(`groups/${group}`)).version));
-        await this.#do((state) => {
-            const list = groupOf(state, group)?.members;
-            const letsNobodyIn = list?.members.every((user) => known.members.includes(user));
-            if (!letsNobodyIn || list?.returned?.length || (list?.openLink && !known.openLink)) return;
-            agreeToGroup(state, group);
-            // The view in this message confirms the list to the others.
-            write(state, group, { type: "answer" });
-        });
     }
 
     /** @template T @param {(state: State) => T | Promise<T>} act */

@@ -4,9 +4,11 @@
  * @typedef {{
  *     "./claims.js": typeof import("./claims.js"),
  *     "./file-tasks.js": typeof import("./file-tasks.js"),
+ *     "./group-repair.js": typeof import("./group-repair.js"),
  *     "./linking.js": typeof import("./linking.js"),
  *     "./new-members.js": typeof import("./new-members.js"),
  *     "./restores.js": typeof import("./restores.js"),
+ *     "../device/preview.js": typeof import("../device/preview.js"),
  *     "../device/recovery.js": typeof import("../device/recovery.js"),
  *     "../encryption/safety-number.js": typeof import("../encryption/safety-number.js"),
  *     "../files/requests.js": typeof import("../files/requests.js"),

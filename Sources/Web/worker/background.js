@@ -1,5 +1,6 @@
 import { loadAccount } from "../account/account.js";
 import { Api } from "../api/api.js";
+import * as preview from "../device/preview.js";
 import * as recovery from "../device/recovery.js";
 import * as safetyNumber from "../encryption/safety-number.js";
 import * as files from "../files/requests.js";
@@ -8,6 +9,7 @@ import * as claims from "../session/claims.js";
 import { openClient } from "../session/client.js";
 import { provide } from "../session/late.js";
 import * as fileTasks from "../session/file-tasks.js";
+import * as groupRepair from "../session/group-repair.js";
 import * as linking from "../session/linking.js";
 import * as newMembers from "../session/new-members.js";
 import * as restores from "../session/restores.js";
@@ -18,7 +20,8 @@ const waitMaxMs = 20_000;
 const shownMax = 5;
 
 provide({
-    "./claims.js": claims, "./file-tasks.js": fileTasks,
+    "./claims.js": claims, "./file-tasks.js": fileTasks, "./group-repair.js": groupRepair,
+    "../device/preview.js": preview,
     "./linking.js": linking, "./new-members.js": newMembers, "./restores.js": restores,
     "../device/recovery.js": recovery, "../encryption/safety-number.js": safetyNumber, "../files/requests.js": files,
 });

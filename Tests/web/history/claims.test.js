@@ -23,8 +23,10 @@ const message = (atMs, author, content, more) => ({
     },
 });
 /** @param {number} atMs @param {string} event @param {string} by @param {string[]} members */
-const event = (atMs, event, by, ...members) =>
-    ({ type: "message", message: { chat: group, author: by, atMs, content: { type: "event", event: { event, by, members } } } });
+const event = (atMs, event, by, ...members) => ({
+    type: "message",
+    message: { chat: group, author: by, atMs, content: { type: "event", event: { event, by, members } } },
+});
 const text = (atMs = 10, more = {}) => message(atMs, "jonas", { type: "text", text: `Egg ${atMs}`, ...more });
 const byAdmin = (atMs = 20, more = {}) =>
     message(atMs, "ada", { type: "deletion", about: idOf(10), author: "jonas" }, more);
@@ -139,7 +141,7 @@ if (globalThis.indexedDB) {
         }
     });
 
-    test("an admin's deletion waits for the backlog and the nodes, and has its limits", () => onDevice(async (reader) => {
+    test("an admin's deletion waits for the nodes, and has its limits", () => onDevice(async (reader) => {
         const misnamed = message(22, "ada", { type: "deletion", about: idOf(10), author: "otto" });
         await reader.take(text(), byAdmin(11 + 48 * hour), misnamed, byAdmin(23, { chat: "ada" }));
         reader.drainedAtMs = undefined;
@@ -155,7 +157,9 @@ if (globalThis.indexedDB) {
 
     test("an admin's own device deletes only what the others delete", async () => {
         /** @type {[number, string[]][]} */
-        const cases = [[20, ["by admin"]], [49 * hour, ["Egg 10", "TOO_LATE"]], [60 * hour, ["Egg 10", "NOT_AN_ADMIN"]]];
+        const cases = [
+            [20, ["by admin"]], [49 * hour, ["Egg 10", "TOO_LATE"]], [60 * hour, ["Egg 10", "NOT_AN_ADMIN"]],
+        ];
         for (const [sentAtMs, lines] of cases) {
             await onDevice(async (reader) => {
                 await reader.take(text(), byAdmin(15, { author: user, id: 1, message: undefined }));
