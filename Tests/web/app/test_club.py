@@ -19,7 +19,7 @@ def choose(tab, text, item):
 def switch(tab, chat, *labels):
     tab.go(f"chat/{chat}/details")
     for label in labels:
-        tab.click(".side label", label)
+        tab.click(f"#row-{label.replace(' ', '-')}")
 
 
 def has_settings(tab, chat, expected):
