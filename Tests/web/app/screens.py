@@ -63,6 +63,19 @@ def chats(world, mira, jonas, ada):
     mira.click(".menu button", "Delete")
     yield "delete", mira
     mira.push("Keep it")
+    mira.choose("Select")
+    mira.click(".msg", "Five this morning")
+    yield "choosing", mira
+    mira.press("Escape")
+    mira.page.click(".msg:has(.eggs)", button="right")
+    mira.click(".menu button", "Who has reacted")
+    yield "reactions", mira
+    mira.press("Escape")
+    # A narrow head hides this button.
+    mira.page.dispatch_event(".room > .bar .roomy", "click")
+    mira.see(".grid img")
+    yield "grid", mira
+    mira.press("Escape")
     mira.choose("Reply")
     mira.push("Emoji")
     yield "emoji", mira
@@ -104,6 +117,12 @@ def chats(world, mira, jonas, ada):
         mira.page.fill(".find input", text)
         mira.see(result)
         yield name, mira
+    mira.wait_for_worker()
+    mira.page.evaluate("fetch('/share', { method: 'POST', body: new URLSearchParams({ text: 'Seed swap on Friday' }) })")
+    mira.go("share")
+    mira.see(".targets")
+    yield "share-to", mira
+    mira.press("Escape")
 
 
 def settings(world, mira):

@@ -2,6 +2,7 @@ import { isSame, join, toHex } from "../../../Sources/Web/encryption/bytes.js";
 import { blobSource, chunkBytes, sealFile, tagBytes } from "../../../Sources/Web/encryption/file.js";
 import { describe, voiceType } from "../../../Sources/Web/files/description.js";
 import { kindOf, safeType, unknownType } from "../../../Sources/Web/files/kinds.js";
+import { jpegSize } from "../../../Sources/Web/files/picture-size.js";
 import { rangeOf, readRange } from "../../../Sources/Web/files/ranges.js";
 import { columnsOf } from "../../../Sources/Web/files/waveform.js";
 import { withIndex } from "../../../Sources/Web/files/webm.js";
@@ -88,4 +89,13 @@ test("an album has the neighbouring tiles of one author, and ends with its capti
     same(sizes(photo, { ...photo, album: "b" }), [1, 1]);
     same(sizes({ ...photo, album: undefined }, { ...caption, album: undefined }), [1, 1]);
     same(sizes(photo, { ...photo, file: "broken" }, photo, caption), [1, 1, 2]);
+});
+
+test("a preview tells its size, and a broken one tells none", () => {
+    const head = [0xff, 0xd8, 0xff, 0xc4, 0, 4, 1, 2];
+    const jpeg = (/** @type {number[]} */ ...size) => Uint8Array.of(...head, 0xff, 0xc0, 0, 11, 8, ...size);
+    const whole = jpeg(1, 144, 0, 225);
+    same(jpegSize(whole), { width: 225, height: 400 });
+    for (let length = 0; length < whole.length; length++) same(jpegSize(whole.subarray(0, length)), undefined);
+    for (const broken of [jpeg(0, 0, 0, 225), whole.subarray(2)]) same(jpegSize(broken), undefined);
 });
