@@ -341,7 +341,7 @@ def test_who_has_voted_and_who_has_reacted(world):
     mira.see(".eggs:has(> :nth-child(2))")
     mira.choose("Who has reacted")
     mira.see(f"dialog .rows > div:has-text('👍'):has-text('{jonas.name}')")
-    mira.see(f"dialog .rows > div:has-text('❤️'):has-text('{mira.name}')")
+    mira.see("dialog .rows > div:has-text('❤️'):has-text('You')")
     mira.press("Escape")
 
     act(mira, """const { writePoll } = await import("/history/poll.js");

@@ -31,10 +31,11 @@ export class Search extends Pane {
     #back = tool("back", t("Back to chats"), { href: "#/", flip: true });
     #chats = make("ul");
     #messages = make("ul");
+    #scope = make("h2", { class: "over" });
     #results = make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": t("Results") },
         make("div", { class: "rows" },
             make("h2", { class: "over" }, t("People and groups")), this.#chats,
-            make("h2", { class: "over" }, t("Messages")), this.#messages,
+            this.#scope, this.#messages,
             make("p", { class: "hint foot-note" }, t("Searched on this device."))));
     #title = make("h2");
     #none = make("div", { class: "none", hidden: true }, picture("scene", "scene", "", "0 0 240 84"), this.#title,
@@ -64,6 +65,7 @@ export class Search extends Pane {
         const label = chat ? t("Search in {title}", { title: home.titleOf(chat) }) : t("Search chats and messages");
         const back = chat ? t("Close") : t("Back to chats");
         this.#label.textContent = label;
+        this.#scope.textContent = chat ? label : t("Messages");
         fill(this.#back, { href: chat ? pathTo("chat", chat) : "#/", "aria-label": back, title: back });
         const last = opened.get(home);
         opened.delete(home);
