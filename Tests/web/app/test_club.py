@@ -52,6 +52,8 @@ def test_an_admin_deletes_a_members_message_for_everybody(world):
     ada.tell(jonas, "Eggs on Friday")
     away(ada)
     jonas.tell(mira, "Buy cheap watches")
+    choose(mira, "Eggs on Friday", "Pin")
+    jonas.see(".pins")
     choose(jonas, "Eggs on Friday", "Delete")
     jonas.see("dialog", "It stays on your other devices")
     jonas.push("Keep it")
@@ -74,6 +76,7 @@ def test_an_admin_deletes_a_members_message_for_everybody(world):
     back(ada, group)
     for tab in mira, jonas, ada:
         tab.see(".msg", DELETED)
+        tab.see(".pins", "Eggs on Friday")
         years.rest(tab, "claim")
         same(tab.texts(), ["Eggs on Friday", DELETED])
     mira.say("That is all")
@@ -120,7 +123,8 @@ def test_everybody_sees_the_pins_and_only_admins_pin_where_only_they_write(world
     mira.tell(jonas, "Soup at eight")
     choose(jonas, "Soup at eight", "Pin")
     mira.see(".pins", "Soup at eight")
-    mira.push("Unpin")
+    mira.click("#unpin")
+    mira.click("dialog button", "Unpin")
     jonas.see_no(".pins")
 
     group = mira.make_group("Coop", jonas)

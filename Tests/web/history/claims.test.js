@@ -2,7 +2,7 @@
 
 import { Refusal } from "../../../Sources/Web/api/api.js";
 import { toBase64, u64 } from "../../../Sources/Web/encryption/bytes.js";
-import { readContent, writeContent } from "../../../Sources/Web/encryption/content.js";
+import { isControl, readContent, writeContent } from "../../../Sources/Web/encryption/content.js";
 import { choose, chosenEntries } from "../../../Sources/Web/history/choices.js";
 import { Database } from "../../../Sources/Web/history/database.js";
 import { Intake } from "../../../Sources/Web/history/intake.js";
@@ -105,6 +105,8 @@ async function onDevice(act) {
     const database = await Database.open({ user, device: "7" });
     return act(new Reader(database)).finally(() => database.close());
 }
+
+test("choices are control messages, which cause no push", () => same(isControl("choices"), true));
 
 if (globalThis.indexedDB) {
     test("an admin's deletion leaves the same line in every order", async () => {

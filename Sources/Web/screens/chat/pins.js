@@ -28,6 +28,13 @@ export async function pin(home, entry, isOn) {
     await markMessages(home, "pin", oldest ? [[oldest, false], [entry, true]] : [[entry, isOn]]);
 }
 
+/** @param {Home} home @param {Entry} entry A cross could also mean that only this person hides the bar. */
+async function askToUnpin(home, entry) {
+    const choices = [{ value: "yes", text: t("Unpin") }];
+    const question = { title: t("Unpin it for everyone?"), text: t("The message stays in the chat."), choices };
+    if (await ask({ ...question, keep: t("Keep it") })) await pin(home, entry, false);
+}
+
 /** The pinned messages at the top of a chat. A press goes to the one that it shows, and then it shows the next. */
 export class PinBar {
     element = make("div", { class: "pins", role: "group", "aria-label": t("Pinned messages"), hidden: true });
@@ -75,7 +82,7 @@ export class PinBar {
             make("button", { id: "pinned", type: "button", click }, icon("pin", "s"),
                 make("span", { class: "cut grow" }, make("bdi", {}, text)),
                 length > 1 && make("span", { class: "soft", dir: "ltr" }, `${number(this.#at + 1)}/${number(length)}`)),
-            mayUnpin && tool("close", t("Unpin"), { id: "unpin", click: () => pin(home, entry, false) }),
+            mayUnpin && tool("close", t("Unpin"), { id: "unpin", click: () => askToUnpin(home, entry) }),
         ] : []);
     }
 }
