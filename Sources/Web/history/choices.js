@@ -104,7 +104,8 @@ export class Choices {
         const chat = await this.#store.chat(choice.chat);
         const known = chat.choices?.[keyOf(choice)];
         if (known && (known.atMs > atMs || (known.atMs === atMs && isOn))) return;
-        const all = (chat.choices ??= {});
+        chat.choices ??= {};
+        const all = chat.choices;
         all[keyOf(choice)] = { isOn, atMs };
         if (kind === "pin") {
             for (const old of choicesIn(chat).filter((one) => one.kind === kind).slice(keptPinsMax)) {

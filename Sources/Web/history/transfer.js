@@ -62,9 +62,10 @@ export function entryFrom(saved, user) {
 }
 
 /** @param {Chat[]} chats What the person has chosen for them. */
-export const savedChats = (chats) => chats.flatMap(({ name, isMuted, isPinned, isArchived, choices, link, linkVersion }) =>
-    (isMuted || isPinned || isArchived || choices || link
-        ? { name, isMuted, isPinned, isArchived, choices, link, linkVersion } : []));
+export const savedChats = (chats) => chats
+    .flatMap(({ name, isMuted, isPinned, isArchived, choices, link, linkVersion }) =>
+        (isMuted || isPinned || isArchived || choices || link
+            ? { name, isMuted, isPinned, isArchived, choices, link, linkVersion } : []));
 
 /** @typedef {{ chats?: Chat[], lifetimes?: { chat: string, lifetimeS: number }[] }} Settings */
 
