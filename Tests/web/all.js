@@ -22,6 +22,7 @@ import "./screens/links.test.js";
 import "./screens/links-fuzz.test.js";
 import "./screens/names.test.js";
 import "./screens/typing.test.js";
+import "./session/group-repair.test.js";
 import "./session/push.test.js";
 import "./session/readers.test.js";
 import "./session/restores.test.js";
