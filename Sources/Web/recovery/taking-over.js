@@ -128,7 +128,7 @@ export class TakingOver {
             await this.#report(chore, chore.state);
             progress();
         }
-        await client.share(intake.end((changes) => takeChoices(changes, choices)));
+        await client.share(intake.end((...within) => takeChoices(...within, choices)));
         client.showHistory();
         const { present: messages, deleted } = intake.progress;
         if (!await this.#chores.settle(chore, { state: "files", messages, deleted })) return false;

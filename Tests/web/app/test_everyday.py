@@ -133,7 +133,8 @@ def test_a_chat_is_archived_erased_and_closed(world):
     same(mira.page.evaluate(f"{home}.barrierOf('{jonas.name}')"), "")
     mira.go(chat)
 
-    jonas.page.evaluate("document.querySelector('.app').home.deleteAccount('correct horse')")
+    jonas.page.evaluate("""async () => (await import("/screens/settings/account-deletion.js"))
+        .deleteAccount(document.querySelector(".app").home, "correct horse")""")
     mira.page.reload()
     mira.see(".barrier", "This account was deleted")
     mira.push("Delete for me")

@@ -1,14 +1,16 @@
 import { egg, icon, make, picture, speaker } from "../../elements/make.js";
 import { extrasOf } from "../../encryption/content.js";
 import { isCall } from "../../history/calls.js";
+import { isChosen } from "../../history/choices.js";
 import { mentionedIn } from "../../history/markup.js";
 import { ticks } from "../../history/ticks.js";
 import { number, t, tCount } from "../../languages/text.js";
 import { clock, dayName, dayOf } from "../../wording/words.js";
 import { isGroup } from "../home/home.js";
 import { isLine, preview, tickOf } from "../home/sentences.js";
+import { drawPreview, isTile } from "../media/attachments.js";
+import { reactionsOf } from "./answers.js";
 import { readersOf, troubleOf } from "./delivery.js";
-import { isTile } from "../media/attachments.js";
 import { drawPoll, pollOf } from "./polls.js";
 import { richText } from "./rich-text.js";
 
@@ -131,24 +133,19 @@ function messageItem(home, entry, { isFirst, endsRun, isLastOwn, find }) {
         time: clock(entry.atMs), isEdited: entry.isEdited ?? false, isForwarded: entry.isForwarded ?? false,
         lifetimeS: entry.lifetimeS ?? 0, tick: tickOf(home, entry), trouble: isMine ? troubleOf(home, entry) : "",
         readers: isMine && isLastOwn && isGroup(entry.chat) ? readersOf(home, entry) : "",
-        quote: answered && { speaker: nameOf(answered.author), text: preview(home, answered), key: answered.key },
-        reactions: reactionsOf(home, entry, nameOf, poll?.voters), isInGroup: isGroup(entry.chat) && !isMine, endsRun,
+        quote: answered && {
+            speaker: nameOf(answered.author), text: preview(home, answered), key: answered.key,
+            picture: !answered.isFolded && isTile(answered.file) && answered.file?.preview,
+        },
+        reactions: reactionsOf(entry, poll?.voters).map(({ text, users }) => ({
+            text, count: users.length, isMine: users.includes(home.user), names: users.map(nameOf).join(", "),
+        })),
+        isInGroup: isGroup(entry.chat) && !isMine, endsRun,
+        isStarred: isChosen(home.chats.get(entry.chat), "star", entry.message),
         file: entry.file, fileState: entry.fileState,
         canRepeat: entry.type === "text" && !!entry.loss && entry.loss.reason !== "accountDeleted"
             && !home.barrierOf(entry.chat),
     };
-}
-
-/** @param {Home} home @param {Entry} entry @param {(user: string) => string} nameOf @param {string[]} voters */
-function reactionsOf(home, { reactions = {} }, nameOf, voters = []) {
-    /** @type {Map<string, string[]>} */
-    const people = new Map();
-    for (const [user, text] of Object.entries(reactions)) {
-        if (!voters.includes(user)) people.set(text, [...(people.get(text) ?? []), user]);
-    }
-    return [...people].map(([text, users]) => ({
-        text, count: users.length, isMine: users.includes(home.user), names: users.map(nameOf).join(", "),
-    }));
 }
 
 /**
@@ -195,13 +192,17 @@ function drawMessage(item, drawFile) {
         item.isInGroup && isFirst && speaker(item.author, item.title),
         item.isForwarded && make("span", { class: "soft small forwarded" }, make("bdi", {}, t("Forwarded"))),
         quote && make("button", { class: "quote", type: "button", "data-to": quote.key },
+            quote.picture && drawPreview(quote.picture),
             make("b", {}, make("bdi", {}, quote.speaker)),
             make("span", { class: "cut", dir: "auto" }, quote.text)),
         isText && item.file && drawFile(item),
         !isText && make("p", {}, icon(symbols[item.type] ?? "alert", "s"), item.text),
         item.poll && drawPoll(item.poll, item.canVote && !item.isPreview),
+        item.poll?.voters.length > 0 && !item.isPreview && make("button",
+            { class: "text-btn small voters", type: "button", "data-voters": "" }, t("Who has voted")),
         isText && !item.file && !item.poll && make("p", {}, richText(item.text, item.mentions)),
         make("span", { class: "meta" }, item.isEdited && [t("Edited"), " "], item.lifetimeS > 0 && icon("timer", "s"),
+            item.isStarred && picture("i-star", "i s starred", t("Starred")),
             make("time", {}, item.time), tick && picture(`t-${tick.name}`, "t", tick.label)));
     const eggs = reactions.length > 0 && make("div", { class: "eggs" }, reactions.map((/** @type {any} */ reaction) =>
         make("button", {
