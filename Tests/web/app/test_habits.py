@@ -152,6 +152,7 @@ def test_a_whole_album_is_saved_forwarded_and_deleted(world):
     same(mira.see(".album:has(.forwarded)", "Our hens").locator(".tile").count(), 15)
     same((len(uploads), mira.find(".forwarded").count()), (16, 1))
 
+    jonas.tick("Our hens", "Read")
     jonas.choose("Select the album")
     jonas.see(".choosing", "16 selected")
     review(jonas, "choosing-album")

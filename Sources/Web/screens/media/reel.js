@@ -64,16 +64,21 @@ export class Reel {
         return this.#reading;
     }
 
-    /** @param {Visual} entry A caption follows the last file of its album. */
+    /** @param {Visual} entry */
     async #readCaption(entry) {
         const album = albumOf(entry);
         if (!entry.album || this.#captions.has(album)) return;
-        let part = /** @type {Entry | undefined} */ (entry);
-        while (part?.file) {
-            const later = await this.#database.entries(entry.chat, albumGapMax, part.key + 1, "next");
-            part = later.filter((each) => each.type === "text" && albumOf(each) === album).at(-1);
-        }
-        this.#captions.set(album, part);
+        // A file whose upload was repeated comes after its caption.
+        this.#captions.set(album, await this.#findCaption(entry, "next") ?? await this.#findCaption(entry, "prev"));
+    }
+
+    /** @param {Entry} from @param {"prev" | "next"} direction @returns {Promise<Entry | undefined>} */
+    async #findCaption(from, direction) {
+        const isLater = direction === "next";
+        const near = await this.#database.entries(from.chat, albumGapMax, from.key + Number(isLater), direction);
+        const parts = near.filter((each) => each.type === "text" && albumOf(each) === albumOf(from));
+        const farthest = parts.at(isLater ? -1 : 0);
+        return parts.find(({ file }) => !file) ?? (farthest && this.#findCaption(farthest, direction));
     }
 
     /** @param {import("../../history/store.js").Changed} changed */
