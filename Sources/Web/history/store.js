@@ -47,7 +47,8 @@ import { writersAfter } from "./writers.js";
  * @property {boolean} [isArchived] Until the next message, unless the chat is muted.
  * @property {boolean} [isMentioned] An unread message names this person.
  * @property {import("./writers.js").Writers} [writers] Only admins write in this group.
- * @property {{ secret: string, version: number }} [link] The invite link that this device has made.
+ * @property {{ secret: string, version: number, invitation?: { id: string, code: string } }} [link] The invite link
+ *     that this device has made.
  * @property {number} [linkVersion] The group's version at the latest change of its link.
  */
 

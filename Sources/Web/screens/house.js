@@ -33,6 +33,12 @@ export class House extends Pane {
         this.listen(window, "online", () => this.home.client.hurry());
         this.listen(window, "offline", () => this.draw());
         this.listen(window, "focus", () => this.home.notifier.refresh());
+        this.listen(this.home, "entries", ({ detail }) => {
+            for (const entry of detail.entries) {
+                if (!/^(joined|link)/.test(entry.event?.event)) continue;
+                import("./details/group-link.js").then((links) => links.followLink(this.home, entry)).catch(() => {});
+            }
+        });
         // An upgrade of the cluster ends each connection.
         this.listen(this.home, "online", lookForRelease);
         void watchReleases((load) => {
@@ -87,7 +93,8 @@ export class House extends Pane {
         // Names become parts of requests. An address can come from anybody, as a link.
         if (name ? !namePattern.test(name) : ["chat", "request", "join"].includes(place)) return goInstead("");
         if (place === "join") {
-            return void import("./details/group-invitation.js").then((links) => links.joinByLink(home, name, detail));
+            const { hash } = location;
+            return void import("./details/group-invitation.js").then((links) => links.joinByLink(home, name, hash));
         }
         const hasMain = ["chat", "request"].includes(place) || (place === "settings" && name !== "");
         const needed = [place, place === "settings" ? "page" : detail];
@@ -101,6 +108,8 @@ export class House extends Pane {
         // On a wide window a conversation stays while its person searches for another.
         const stays = ["search", "new", "new-group"].includes(place) && this.#keys.main.startsWith("chat ");
         const page = name || "profile";
+        // Before the conversation, which marks its messages as read. A failure only loses an offer.
+        if (place === "chat" && this.#keys.main !== `chat ${name}`) this.#greet(name).catch(() => {});
         if (place === "settings") this.#place("main", `settings ${page}`, () => makePane("page", home, page));
         else if (hasMain) this.#place("main", `${place} ${name}`, () => makePane(place, home, name));
         else if (!stays) this.#place("main", this.#emptyKey, () => this.#nothing());
@@ -114,6 +123,13 @@ export class House extends Pane {
             this.#panes.side = undefined;
             this.#keys.side = "";
         }
+    }
+
+    /** @param {string} chat It may begin with the wave of somebody whom the person has invited. */
+    async #greet(chat) {
+        const key = await this.home.client.firstUnread(chat);
+        const [entry] = key ? await this.home.client.entries(chat, 1, key, "next") : [];
+        if (entry?.note === "invited") await (await import("./login/arrival.js")).meetNewcomer(this.home, entry);
     }
 
     /** @param {"list" | "main" | "side"} place @param {string} key @param {() => HTMLElement} build */

@@ -41,7 +41,10 @@ export async function start() {
     const lostUser = localStorage.getItem(marker);
     if (lostUser && !account) await forget(lostUser);
     const link = linkValues();
-    if (link.has("sso")) return finishSignOn(link, account);
+    if (link.has("sso")) {
+        return (await import("./login/provider-return.js")).finishSignOn(link,
+            (login) => (account?.token ? location.reload() : showGate("name", enter, { login })));
+    }
     // A login would replace the account that is here.
     if (link.has("reset")) return showGate("reset", account?.token ? undefined : enter);
     if (link.has("invite") && account?.token) {
@@ -51,17 +54,6 @@ export async function start() {
     if (account) return account.token ? open(account, known) : tellRemoved(account, known);
     if (lostUser && place !== "login") tell("cleared", { name: lostUser });
     else await showGate(place === "login" ? "login" : "create", enter, known);
-}
-
-/** @param {URLSearchParams} answer @param {Account} [account] */
-async function finishSignOn(answer, account) {
-    const login = (await import("../account/sign-on.js")).returnFromProvider(answer);
-    if (login) return account?.token ? location.reload() : showGate("name", enter, { login });
-    showNotice({
-        title: t("This login began elsewhere"),
-        text: t("Go back to the window in which you began it, or begin again here."),
-        button: { text: t("Open Roost"), click: () => location.reload() },
-    });
 }
 
 /** @param {import("./login/farewells.js").Farewell} farewell @param {Known} known @param {HTMLElement} [other] */
@@ -106,7 +98,7 @@ async function enter(account) {
     await keepAccount(account);
     // Without this, some browsers delete everything after a few weeks.
     void navigator.storage?.persist?.();
-    await open(account, {});
+    return open(account, {});
 }
 
 function leave() {
@@ -174,4 +166,5 @@ async function open(account, known) {
     };
     home.addEventListener("change", arrange, { signal: ended.signal });
     await arrange();
+    return home;
 }

@@ -89,7 +89,7 @@ export async function openClient(options) {
         async openLink(group) {
             const { secret, version } = await commands.openLink(group);
             await share(database.keep(group, { link: { secret, version } }));
-            return { secret };
+            return { secret, version };
         },
         get trust() {
             return told ?? saved;

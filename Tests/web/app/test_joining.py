@@ -129,7 +129,7 @@ def test_invitations_reports_and_a_new_holder(world):
     jonas, late = visit(world, "jonas", link), visit(world, "late", link)
     look(jonas, "invited", "h1", "Mira <b>Holm invites you")
     late.see("p", "Sunday table")
-    jonas.sign_up().click(".row", "Sunday table")
+    jonas.sign_up().see(".room h1", "Sunday table")
     mira.open_chat(group)
     mira.see(".log", "came in")
     mira.tell(jonas, "Welcome")

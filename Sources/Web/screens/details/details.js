@@ -1,4 +1,4 @@
-import { ask, copy, toast } from "../../elements/dialogs.js";
+import { ask, openForm, toast } from "../../elements/dialogs.js";
 import { fillIn } from "../../elements/fill-in.js";
 import { egg, fill, make, refill, tool } from "../../elements/make.js";
 import { action, choice, person, section } from "../../elements/parts.js";
@@ -13,10 +13,12 @@ import { makePoll } from "../chat/polls.js";
 import { richText } from "../chat/rich-text.js";
 import { isGroup } from "../home/home.js";
 import { naming } from "../list/finding.js";
+import { PeopleChoice } from "../list/people.js";
 import { Pane } from "../pane.js";
 import { portraitButtons } from "../settings/portrait-choice.js";
 import { askToErase, deleteChat } from "./chat-removal.js";
 import { exportChat } from "./export-chat.js";
+import { linkOf, linkSection } from "./group-link.js";
 import { describe, setAdminsOnly } from "./group-settings.js";
 import { compareSafetyNumber } from "./safety.js";
 
@@ -44,19 +46,12 @@ export class Details extends Pane {
         const members = home.known.get(name)?.members?.map((/** @type {any} */ { user }) => home.titleOf(user));
         const state = JSON.stringify([
             { ...home.known.get(name), atMs: 0 }, home.presence.get(name), lifetimeS, isMuted, isPinned, isArchived,
-            this.#link, members, home.barrierOf(name), verified, strangers.get(name), unconfirmed.get(name),
+            linkOf(home, name), members, home.barrierOf(name), verified, strangers.get(name), unconfirmed.get(name),
         ]);
         if (state === this.#state) return;
         this.#state = state;
         refill(this.#page,
             home.known.get(name)?.isGone ? this.#gone() : isGroup(name) ? this.#group() : this.#person());
-    }
-
-    /** The link that this device has made, while it works. */
-    get #link() {
-        const { link, linkVersion = 0 } = this.home.chats.get(this.name) ?? {};
-        if (!link || link.version < linkVersion || !this.home.known.get(this.name)?.hasLink) return "";
-        return `${location.origin}${location.pathname}${pathTo("join", this.name, link.secret)}`;
     }
 
     /** @param {string} status @param {...import("../../elements/make.js").Child} more */
@@ -159,8 +154,7 @@ export class Details extends Pane {
 
     #group() {
         const { home, name } = this;
-        /** @type {{ members: { user: string, admin: boolean }[], hasLink: boolean }} */
-        const { members: shown, hasLink } = { members: [], hasLink: false, ...home.known.get(name) };
+        const shown = home.membersOf(name);
         // The person agrees to the list that gets the keys, whatever else the server shows.
         const members = home.client.trust.unconfirmed.get(name)
             ?.map((user) => ({ user, admin: shown.some((member) => member.user === user && member.admin) })) ?? shown;
@@ -173,12 +167,12 @@ export class Details extends Pane {
             hint: t("Everybody in it sees the name."),
             save: ([text]) => this.#change(() => home.api.patch(path, { name: text })),
         });
-        const add = () => fillIn({
-            title: t("Add people"), fields: [{ label: t("User names") }],
-            hint: t("With spaces between them."), deed: t("Add"),
-            save: ([text]) => this.#change(() =>
-                naming(home.api, readNames(text), (names) => home.client.addMembers(name, names))),
-        });
+        const add = () => {
+            const people = new PeopleChoice(home, name);
+            const save = () => this.#change(() =>
+                naming(home.api, people.chosen, (names) => home.client.addMembers(name, names)));
+            openForm({ title: t("Add people"), content: [make("div", {}, people)], deed: t("Add"), save });
+        };
         const uninvite = () => fillIn({
             title: t("Withdraw an invitation"), fields: [{ label: t("User name") }],
             hint: t("The members are told."), deed: t("Withdraw"),
@@ -199,7 +193,7 @@ export class Details extends Pane {
                 admin && make("span", { class: "val" }, t("Admin")))),
                 isAdmin && action({ symbol: "close", text: t("Withdraw an invitation"), act: uninvite }),
             ]),
-            isAdmin && this.#invitation(hasLink),
+            isAdmin && linkSection(home, name, (act) => this.attempt(() => this.#change(act))),
             ...this.#common(),
             this.#endings(
                 action({ symbol: "leave", text: t("Leave the group"), isBad: true, act: () => this.#leave() })),
@@ -224,22 +218,6 @@ export class Details extends Pane {
             isAdmin && action({ symbol: "edit", text: t("Edit the description"), act: () => describe(home, name) }),
             isAdmin && choice({ symbol: "lock", text: t("Only admins write"), isOn: !!writers, change }),
         ]);
-    }
-
-    /** @param {boolean} hasLink */
-    #invitation(hasLink) {
-        const { home, name } = this;
-        const makeLink = () => this.attempt(() => this.#change(() => home.client.openLink(name)));
-        const end = () => this.attempt(() => this.#change(() => home.client.closeLink(name)));
-        return section(t("Invite link"), [
-            this.#link && make("p", { class: "row link", dir: "ltr" }, this.#link),
-            hasLink && !this.#link
-                && make("p", { class: "row hint" }, t("Only the device that made the link shows it.")),
-            this.#link && action({ symbol: "copy", text: t("Copy the link"), act: () => copy(this.#link) }),
-            action({ symbol: "link", text: hasLink ? t("Make a new link") : t("Make a link"), act: makeLink }),
-            hasLink && action({ symbol: "close", text: t("Switch the link off"), isBad: true, act: end }),
-        ], t("Everybody who has the link can come in and read, and while it is on, the server could let somebody in "
-            + "too. A new link ends the old one."));
     }
 
     /**

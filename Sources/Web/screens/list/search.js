@@ -6,6 +6,7 @@ import { pathTo } from "../../wording/route.js";
 import { listTime } from "../../wording/words.js";
 import { preview } from "../home/sentences.js";
 import { Pane } from "../pane.js";
+import { KnownPeople } from "./people.js";
 
 const pauseMs = 150;
 const foundMax = 50;
@@ -23,6 +24,7 @@ export class Search extends Pane {
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #timer;
     #field = make("input", { type: "search", autocomplete: "off" });
+    #known = new KnownPeople(this.home);
     #chats = make("ul");
     #messages = make("ul");
     #results = make("div", { class: "scroll", tabindex: 0, role: "region", "aria-label": t("Results") },
@@ -68,7 +70,9 @@ export class Search extends Pane {
     draw() {
         const { home } = this;
         const [wanted, matches] = [this.#text, matcher(this.#text)];
-        const chats = home.list.map(({ name }) => ({ key: name, name, title: home.titleOf(name), time: "", text: "" }))
+        const people = wanted ? this.#known.matching(wanted).map(({ key }) => key) : [];
+        const chats = [...new Set([...home.list.map(({ name }) => name), ...people])]
+            .map((name) => ({ key: name, name, title: home.titleOf(name), time: "", text: "" }))
             .filter(({ name, title }) => wanted && matches(`${title} ${name}`));
         const messages = this.#found.map((entry) => ({
             key: `${entry.key}`, name: entry.chat, title: home.titleOf(entry.chat),

@@ -6,12 +6,13 @@ import { fillIn } from "../../elements/fill-in.js";
 import { fill, icon, instead, logo, make } from "../../elements/make.js";
 import { button, field } from "../../elements/parts.js";
 import { t, tParts } from "../../languages/text.js";
+import { pathIn, readGroupLink } from "../../typing/own-links.js";
 import { nameOrText } from "../../typing/people.js";
 import { dropLink, linkValues } from "../../wording/route.js";
-import { deviceTitle, explain, fullDate, list, reasonOf } from "../../wording/words.js";
-import { groupInvitation } from "../details/group-invitation.js";
+import { deviceTitle, explain, fullDate, list } from "../../wording/words.js";
 import { heading, showNotice } from "../doorstep.js";
 import { howToInstall, isIosBrowser, isIosHomeScreen } from "../platform.js";
+import { Destination } from "./destination.js";
 import { longCodeInput } from "./proof.js";
 
 /** @typedef {import("../../account/account.js").Account} Account */
@@ -82,7 +83,7 @@ const pasteLink = () => fillIn({
     title: t("Paste your link"), fields: [{ label: t("Link") }], deed: t("Open it"),
     hint: t("An invitation, or a link for a new password."),
     save: async ([text]) => {
-        const [hash] = text.match(/#(invite|reset)=[\w.-]*\w/) ?? [];
+        const hash = pathIn(text);
         if (!hash) throw new Refusal("", t("copy the whole link"));
         location.hash = hash;
     },
@@ -99,16 +100,17 @@ function deviceName() {
     return system ? `${browser} on ${system}` : browser;
 }
 
-/** @param {Door} door */
-function iosAdvice(door) {
-    const card = (/** @type {string} */ title, /** @type {string} */ text) =>
-        make("section", { class: "card" }, make("h2", {}, title), make("p", {}, text));
+/** @param {string} title @param {string} text */
+const card = (title, text) => make("section", { class: "card" }, make("h2", {}, title), make("p", {}, text));
+
+/** @param {Door} door @param {boolean} hasLink */
+function iosAdvice(door, hasLink) {
     if (isIosBrowser) {
         return card(t("Put Roost on your home screen first"), [
             howToInstall,
             t("Then go on there. In this browser you get no notifications, and it may delete your chats after a week "
                 + "without a visit."),
-            linkValues().has("invite") ? t("Copy this page’s address, and choose “I have a link” there.") : "",
+            hasLink ? t("Copy this page’s address, and choose “I have a link” there.") : "",
         ].join(" "));
     }
     return isIosHomeScreen && door === "login" && card(t("Have you used Roost in Safari?"),
@@ -121,18 +123,22 @@ export class Gate extends HTMLElement {
     #enter;
     #door;
     #known;
-    #invitation = linkValues().get("invite") ?? undefined;
+    #destination = new Destination();
     #reset = linkValues().get("reset");
     #ticket = "";
     #hasFixedName = false;
     /** How one gets in here. The defaults hold for an older node, and without a network. */
     #offer = {
-        mode: "open", passwords: true, label: "", inviter: "", inviterName: "", groups: /** @type {string[]} */ ([]),
+        mode: "open", usersInvite: false, passwords: true, label: "", inviter: "", inviterName: "",
+        groups: /** @type {string[]} */ ([]),
     };
+    /** A link that is opened in this tab changes only the end of its address. */
+    #followLink = () => (readGroupLink(location.hash) || location.hash.startsWith("#/chat/")) && location.reload();
 
     /**
      * @param {Door} door
-     * @param {((account: Account) => Promise<void>) | undefined} enter Without it, a reset logs nobody in.
+     * @param {((account: Account) => Promise<import("../home/home.js").Home | void>) | undefined} enter Without it, a
+     *     reset logs nobody in.
      * @param {Partial<Credentials> & { login?: Promise<import("../../account/sign-on.js").Login>,
      *     isStolen?: boolean }} [known] What is already filled in. Only the person sends it.
      */
@@ -145,7 +151,16 @@ export class Gate extends HTMLElement {
 
     connectedCallback() {
         fill(this, { class: "form" });
+        addEventListener("hashchange", this.#followLink);
         this.#prepare().catch(tellRefused);
+    }
+
+    disconnectedCallback() {
+        removeEventListener("hashchange", this.#followLink);
+    }
+
+    get #invitation() {
+        return this.#destination.invitation;
     }
 
     async #prepare() {
@@ -159,12 +174,13 @@ export class Gate extends HTMLElement {
                 return this.#show("login");
             }
             [this.#known.name, this.#ticket, this.#hasFixedName] = [name, ticket, fixedName];
+            if (this.#destination.link) await this.#destination.check();
         } else if (this.#door === "reset") {
             this.#known.name = (await api.post("password-reset", { code: this.#reset })).user;
         } else {
             Object.assign(this.#offer, ...await Promise.all([
                 ...["sign-up", "sso"].map((path) => api.get(path).catch(() => ({}))),
-                this.#invitation && api.post("sign-up/invitation", { code: this.#invitation }),
+                this.#destination.check(),
             ]));
         }
         this.#show(this.#mayCreate ? this.#door : "login");
@@ -200,17 +216,31 @@ export class Gate extends HTMLElement {
         return { ...created, ...await this.#logIn("sessions", { name, password: this.#ticket }) };
     }
 
-    /** @param {Account & { groupsNotJoined?: string[] }} account */
+    /**
+     * @param {Account & { inviter?: string, groupsNotJoined?: string[] }} account
+     * @param {string} displayName
+     */
+    async #finishNew(account, displayName) {
+        const { link, invitation } = this.#destination;
+        // The account exists by now, so a name that fails must not lead back to the form.
+        const api = new Api(account.token);
+        const problem = displayName && await api.patch("me", { displayName }).then(() => "", explain);
+        const arrival = (link || invitation) && await import("./arrival.js").catch(() => undefined);
+        if (arrival) dropLink();
+        const home = await this.#finish(account);
+        if (problem) toast(problem);
+        if (home && arrival) await arrival.arrive(home, account, link);
+    }
+
+    /** @param {Account} account */
     async #finish(account) {
-        if (this.#invitation || this.#reset) dropLink();
+        if (linkValues().has("invite") || this.#reset) dropLink();
         if (!this.#enter) {
             const done = { text: t("Open Roost"), click: () => location.reload() };
             const text = t("{user} can log in with it.", { user: account.user });
             return showNotice({ title: t("Password changed"), text, button: done });
         }
-        await this.#enter(account);
-        const groups = list(account.groupsNotJoined ?? []);
-        if (groups) toast(t("Ask an admin to add you to {groups}", { groups }));
+        return this.#enter(account);
     }
 
     /** @param {Door} door */
@@ -222,7 +252,8 @@ export class Gate extends HTMLElement {
         const user = inviter && inviter !== inviterName && t("The invitation is from {user}.", { user: `@${inviter}` });
         return heading(inviterName ? t("{name} invites you", { name: inviterName }) : t("You are invited"),
             user, user && " ", ...tParts("Make your account at {host}.", { host: host() }), " ",
-            groups.length > 0 && t("You will be in {groups}.", { groups: list(groups.map((name) => `“${name}”`)) }));
+            groups.length > 0 && !this.#destination.link
+                && t("You will be in {groups}.", { groups: list(groups.map((name) => `“${name}”`)) }));
     }
 
     /** @param {Door} door */
@@ -233,8 +264,12 @@ export class Gate extends HTMLElement {
 
     /** @param {Door} door */
     #form(door) {
-        const { mode, passwords, label } = this.#offer;
+        const { passwords, label } = this.#offer;
+        const { isNamed } = this.#destination;
         const isNew = door !== "login";
+        const creates = door === "create" || door === "name";
+        // The nodes take 128 bytes.
+        const displayName = make("input", { id: "display-name", autocomplete: "name", maxlength: 42, dir: "auto" });
         const text = texts[door];
         const name = make("input", {
             id: "name", autocomplete: "username", autocapitalize: "none", spellcheck: "false", maxlength: 64,
@@ -255,7 +290,8 @@ export class Gate extends HTMLElement {
             const credentials = { name: nameOrText(name.value), password: password.value };
             deed.disabled = true;
             try {
-                await this.#finish(await this.#submit(door, credentials, code.value));
+                const account = await this.#submit(door, credentials, code.value);
+                await (creates ? this.#finishNew(account, displayName.value.trim()) : this.#finish(account));
             } catch (error) {
                 if (endingOf(error)) return tellRefused(error);
                 tell(error);
@@ -269,10 +305,13 @@ export class Gate extends HTMLElement {
         });
         const hasTabs = passwords && this.#mayCreate && ["create", "login"].includes(door);
         const signOn = () => leaveForProvider(this.#invitation).catch(tell);
+        const advice = !this.#mayCreate && card(t("New here?"), this.#destination.advice(this.#offer));
         return make("form", { submit },
-            logo(), this.#heading(door), groupInvitation(), iosAdvice(door),
+            logo(), this.#heading(door), this.#destination.line(creates), isNamed && advice,
+            iosAdvice(door, isNamed || !!this.#invitation),
             hasTabs && make("nav", { class: "tabs", "aria-label": t("Account") },
                 this.#tab("create", door), this.#tab("login", door)),
+            passwords && creates && field(t("Your name"), displayName, t("Others see it. You can add it later too.")),
             passwords && field(t("User name"), name, text.name),
             door === "recover" && field(t("Recovery code"), /** @type {any} */ (code)),
             passwords && text.password
@@ -285,8 +324,7 @@ export class Gate extends HTMLElement {
             door === "recover" && button(t("Go to the login"), () => this.#show("login"), "text-btn"),
             ["login", "recover"].includes(door) && button(t("Somebody else has my account"),
                 () => this.#chooseWayBack(nameOrText(name.value)).catch(tell), "text-btn"),
-            !this.#mayCreate && make("section", { class: "card" }, make("h2", {}, t("New here?")),
-                make("p", {}, reasonOf(mode === "closed" ? "SIGN_UP_CLOSED" : "INVITATION_NEEDED"))),
+            !isNamed && advice,
             (!this.#mayCreate || isIosHomeScreen) && button(t("I have a link"), pasteLink, "text-btn"),
             make("p", { class: "hint honest" }, icon("lock", "s"), make("span", {}, t("Messages are encrypted end to "
                 + "end. The page that does it comes from this server, so you trust the people who run it not to "

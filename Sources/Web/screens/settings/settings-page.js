@@ -9,6 +9,7 @@ import { Pane } from "../pane.js";
 import { notificationsPage } from "./browser-settings.js";
 import { devicesPage } from "./devices.js";
 import { invitationsPage } from "./invitations.js";
+import { ownLinkPage } from "./own-link.js";
 import { portraitButtons } from "./portrait-choice.js";
 import { pages } from "./settings.js";
 
@@ -52,6 +53,7 @@ export class SettingsPage extends Pane {
         const reload = () => this.attempt(() => this.#show());
         switch (this.name) {
             case "profile": return this.#profile(await api.get("me"), await signOnOf(api));
+            case "link": return ownLinkPage(this.home);
             case "invite": return invitationsPage(this.home, (act) => this.attempt(() => this.#change(act)));
             case "privacy": return this.#privacy(await api.get("me"));
             case "devices": return devicesPage(this.home, reload);

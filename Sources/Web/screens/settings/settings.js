@@ -8,6 +8,7 @@ import { chooseLanguage } from "./language.js";
 /** The pages of settings. `settings-page.js` has their content. */
 export const pages = [
     { name: "profile", title: t("Profile"), symbol: "user" },
+    { name: "link", title: t("My link"), symbol: "qr" },
     { name: "privacy", title: t("Privacy"), symbol: "eye" },
     { name: "devices", title: t("Devices"), symbol: "laptop" },
     { name: "recovery", title: t("Recovery"), symbol: "key" },

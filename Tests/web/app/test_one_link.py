@@ -1,0 +1,239 @@
+"""One link brings a person in: that of a group, an invitation, or somebody's own. Then people find each other."""
+
+import json
+import subprocess
+
+import pytest
+
+from harness import build
+
+from .review import review
+from .world import PASSWORD, PHONE, Terminal, World, same, until
+
+
+@pytest.fixture(scope="module")
+def shared_world(chromium, world_options):
+    with World(world_options, is_short=not build.IS_LONG, browser=chromium) as world:
+        world.start(1, slots=8)
+        yield world
+
+
+@pytest.fixture(autouse=True)
+def open_at_first(world):
+    operate(world, "sign-up", "open", "--no-users-invite")
+
+
+def operate(world, *words):
+    return subprocess.check_output([world.options.roost, *words, "--data", world.nodes[0].folder / "data"], text=True)
+
+
+def sign_up(tab, display_name):
+    tab.page.fill("#display-name", display_name)
+    return tab.sign_up()
+
+
+def person(world, name, display_name, url=None):
+    return sign_up(world.visit(world.new_name(name), url=url, **PHONE), display_name)
+
+
+def make_link(admin, group, label="Make a link"):
+    admin.go(f"chat/{group}/details")
+    old = admin.find(".side .link").all_text_contents()
+    admin.push(label)
+    return until("a new link", lambda: set(admin.find(".side .link").all_text_contents()) - set(old)).pop()
+
+
+def invitations(tab):
+    return tab.api("GET", "invitations")["invitations"]
+
+
+def showing(path, selector, *buttons):
+    def show(tab):
+        tab.go(path)
+        for label in buttons:
+            tab.push(label)
+        tab.see(selector)
+    return show
+
+
+def test_a_newcomer_goes_from_a_groups_link_to_a_message_with_one_form_and_finds_the_members(world):
+    anna, rosa = person(world, "ab1", "Anna Berg"), person(world, "r47", "Grandma Rósa")
+    ben, tom = person(world, "b2", "Ben Berg"), Terminal(world, world.new_name("tom"), "--register")
+    tom.see("connected")
+    operate(world, "sign-up", "invitation", "--users-invite")
+    group = anna.make_group("Family", rosa)
+    link = make_link(anna, group)
+    anna.see(".side .hint", "up to 100 newcomers")
+    review(anna, "group-link", lambda tab: tab.see(".side .link ~ .hint").scroll_into_view_if_needed())
+
+    # The same link serves those who have an account.
+    ben.page.goto(link)
+    ben.push("Come in")
+    ben.see(".room h1", "Family")
+
+    lena = world.visit(world.new_name("l9"), url=link, **PHONE)
+    lena.see("h1", "Anna Berg invites you")
+    review(lena, "group-link-form", lambda tab: tab.see("[role=status]", "Family"))
+    sign_up(lena, "Lena Holm").see(".room h1", "Family")
+    rosa.open_chat(group)
+    lena.tell(rosa, "Here I am")
+    rosa.see(".msg .who", "Lena Holm")
+    rosa.tell(lena, "Welcome")
+    assert "invite" not in lena.page.url
+    for first_name, member in ("anna", anna), ("Rosa", rosa), ("BEN", ben):
+        for place in "search", "new":
+            lena.go(place)
+            lena.page.fill(".find input", first_name)
+            lena.see(f".list a[href='#/chat/{member.name}']")
+        same(lena.find(".list li").count(), 1)
+        lena.press("Enter")
+        lena.until(f"location.hash === '#/chat/{member.name}'")
+
+    tom.say(f"/join {link}")
+    tom.see("Family")
+    Terminal(world, world.new_name("tim"), "--invitation", link).see("connected")
+    same([invitation["used"] for invitation in invitations(anna)], [2])
+
+
+def test_ending_a_link_ends_its_invitation(world):
+    anna, ben = person(world, "anna", "Anna"), person(world, "ben", "Ben")
+    operate(world, "sign-up", "invitation", "--users-invite")
+    group = anna.make_group("Choir", ben)
+    anna.api("PUT", f"groups/{group}/admins/{ben.name}")
+    personal = anna.api("POST", "invitations", {})["id"]
+
+    def has_ended(link):
+        body = {"name": "late", "password": PASSWORD, "invitation": link}
+        answer = anna.context.request.post(f"{world.urls[0]}v1/users", data=json.dumps(body))
+        same(answer.json()["error"]["code"], "BAD_INVITATION")
+
+    def only_the_personal_one_is_left():
+        until("the withdrawal", lambda: [invitation["id"] for invitation in invitations(anna)] == [personal])
+
+    first = make_link(anna, group)
+    second = make_link(anna, group, "Make a new link")
+    has_ended(first)
+    anna.push("Switch the link off")
+    only_the_personal_one_is_left()
+    has_ended(second)
+    late = world.visit("late", url=second, **PHONE)
+    late.see("[role=status]", "This link has ended")
+    late.see_no("#display-name")
+
+    third = make_link(anna, group)
+    anna.go("")
+    ben.go(f"chat/{group}/details")
+    ben.push("Switch the link off")
+    only_the_personal_one_is_left()
+    has_ended(third)
+
+
+def test_both_sides_are_told_where_a_link_gives_no_account(world):
+    anna = person(world, "anna", "Anna")
+    group = anna.make_group("Club")
+    link = make_link(anna, group)
+    anna.see(".side .hint", "Newcomers can make an account")
+    early = person(world, "early", "", url=link)
+    early.see(".room h1", "Club")
+    early.say("No invitation needed")
+    anna.go(f"chat/{group}")
+    anna.see(".msg", "No invitation needed")
+
+    operate(world, "sign-up", "invitation")
+    anna.go(f"chat/{group}/details")
+    anna.see(".side .hint", "Only the people who run this server can give")
+    late = world.visit("late", url=link, **PHONE)
+    late.see(".card", "Ask its sender to get you an invitation")
+    review(late, "group-link-no-account", lambda tab: tab.see(".card"))
+
+    operate(world, "sign-up", "--users-invite")
+    anna.page.reload()
+    anna.see(".side .hint", "A new one serves newcomers too")
+    late.page.reload()
+    late.see(".card", "Ask an admin of the group for a new one")
+    link = make_link(anna, group, "Make a new link")
+    late.push("I have a link")
+    late.page.fill("#field-0", f"Come in: <{link}>.")
+    late.push("Open it")
+    late.see("h1", "Anna invites you")
+
+    # The group's part of a link outlasts its invitation.
+    operate(world, "invite", "revoke", link)
+    operate(world, "user", "add", "olga", "--password", PASSWORD)
+    olga = world.visit("olga", url=link, **PHONE)
+    olga.see(".card", "Ask an admin of the group for a new one")
+    olga.submit()
+    olga.push("Come in")
+    olga.see(".room h1", "Club")
+
+
+def test_groups_are_made_of_people_whom_one_knows(world):
+    anna, rosa = person(world, "ab1", "Anna Berg"), person(world, "r47", "Grandma Rosa")
+    ben, carl = person(world, "b2", "Ben Berg"), person(world, "c3", "Carl")
+    anna.make_group("Family", rosa, ben)
+    ben.see(".row", "Family")
+    review(ben, "new-group", showing("new-group", "fieldset li"))
+    ben.page.fill("#group-name", "Surprise")
+    ben.page.fill("#people-filter", "rosa")
+    ben.see_no("fieldset li", "Anna")
+    ben.click("fieldset label", "Grandma Rosa")
+    ben.push("Create")
+    ben.see(".room h1", "Surprise")
+    details = f"chat/{ben.page.url.rsplit('/', 1)[1]}/details"
+    review(ben, "add-people", showing(details, "dialog li", "Add people"))
+    ben.see_no("dialog li", "Grandma Rosa")
+    ben.page.fill("#people-filter", "berg anna")
+    ben.see("dialog li", "Anna Berg")
+    ben.press("Enter", "Space")
+    ben.page.fill("#group-others", carl.name)
+    ben.push("Add")
+    ben.see(".side", "4 members")
+
+
+def test_an_invitation_opens_the_chat_and_each_may_add_the_other(world):
+    anna = person(world, "anna", "Anna Berg")
+    operate(world, "sign-up", "invitation", "--users-invite")
+    code = anna.api("POST", "invitations", {"uses": 2})["code"]
+    ben = person(world, "ben", "Ben Holm", url=f"{world.urls[0]}#invite={code}")
+    ben.see("dialog", "Anna Berg")
+    review(ben, "contact-offer")
+    ben.push("Not now")
+    ben.see(".room h1", "Anna Berg")
+    anna.click(".row.new", "Ben Holm")
+    anna.see("dialog", "to your contacts?")
+    anna.push("Add to contacts")
+    anna.see(".toast", "Added to your contacts")
+    anna.tell(ben, "There you are")
+    same([tab.api("GET", "contacts")["contacts"] for tab in (anna, ben)], [[ben.name], []])
+
+    # A name that the nodes refuse costs neither the account nor the way to the inviter.
+    eve = world.visit(world.new_name("eve"), url=f"{world.urls[0]}#invite={code}")
+    eve.see("#name")
+    with eve.glimpsing(".toast", "characters that are not allowed"):
+        sign_up(eve, "Eve\u202e")
+    eve.see(".room h1", "Anna Berg")
+
+
+def test_ones_own_link_opens_a_chat(world):
+    anna, ben = person(world, "anna", "Anna Berg"), person(world, "ben", "Ben")
+    review(anna, "new-chat", showing("new", ".list a.row"))
+    anna.click("a", "My link")
+    link = anna.see(".page .link").inner_text()
+    review(anna, "own-link", showing("settings/link", ".qr"))
+    ben.go("new")
+    ben.page.fill(".find input", link)
+    ben.press("Enter")
+    ben.see(".room h1", "Anna Berg")
+
+    lena = world.visit(world.new_name("lena"), url=link, **PHONE)
+    lena.see("[role=status]", f"@{anna.name}")
+    review(lena, "own-link-form", lambda tab: tab.see("[role=status]"))
+    sign_up(lena, "Lena").see(".room h1", "Anna Berg")
+    lena.say("Hello")
+    anna.go("")
+    anna.see(".row.new", "Hello")
+
+    operate(world, "sign-up", "invitation")
+    anna.go("settings/link")
+    anna.see(".hint", "only for people with an account")
+    world.visit("late", url=link).see(".card", "Ask its sender")
