@@ -34,11 +34,9 @@ export class House extends Pane {
         this.listen(window, "offline", () => this.draw());
         this.listen(window, "focus", () => this.home.notifier.refresh());
         this.listen(this.home, "entries", ({ detail }) => {
-            for (const entry of detail.entries) {
-                if (!/^(joined|link)/.test(entry.event?.event)) continue;
-                import("./details/group-link.js").then((links) => links.followLink(this.home, entry)).catch(() => {});
-            }
+            for (const entry of detail.entries) if (entry.event) this.#followLink(entry.chat, entry);
         });
+        this.listen(this.home, "online", () => this.home.chats.forEach(({ name }) => this.#followLink(name)));
         // An upgrade of the cluster ends each connection.
         this.listen(this.home, "online", lookForRelease);
         void watchReleases((load) => {
@@ -108,8 +106,6 @@ export class House extends Pane {
         // On a wide window a conversation stays while its person searches for another.
         const stays = ["search", "new", "new-group"].includes(place) && this.#keys.main.startsWith("chat ");
         const page = name || "profile";
-        // Before the conversation, which marks its messages as read. A failure only loses an offer.
-        if (place === "chat" && this.#keys.main !== `chat ${name}`) this.#greet(name).catch(() => {});
         if (place === "settings") this.#place("main", `settings ${page}`, () => makePane("page", home, page));
         else if (hasMain) this.#place("main", `${place} ${name}`, () => makePane(place, home, name));
         else if (!stays) this.#place("main", this.#emptyKey, () => this.#nothing());
@@ -125,11 +121,11 @@ export class House extends Pane {
         }
     }
 
-    /** @param {string} chat It may begin with the wave of somebody whom the person has invited. */
-    async #greet(chat) {
-        const key = await this.home.client.firstUnread(chat);
-        const [entry] = key ? await this.home.client.entries(chat, 1, key, "next") : [];
-        if (entry?.note === "invited") await (await import("./login/arrival.js")).meetNewcomer(this.home, entry);
+    /** @param {string} chat @param {import("../history/entry.js").Entry} [entry] */
+    #followLink(chat, entry) {
+        if (entry?.event.event !== "joined" && !this.home.chats.get(chat)?.link?.invitation) return;
+        // The next connection tries again.
+        import("./details/link-upkeep.js").then((links) => links.followLink(this.home, chat, entry)).catch(() => {});
     }
 
     /** @param {"list" | "main" | "side"} place @param {string} key @param {() => HTMLElement} build */

@@ -96,6 +96,10 @@ def chats(world, mira, jonas, ada):
     mira.click(".room h1 a")
     mira.see(".side", "3 members")
     yield "group-info", mira
+    mira.push("Add people")
+    yield "add-people", mira
+    mira.press("Escape")
+    mira.see_no("dialog")
     for name, path in ("new-chat", "new"), ("new-group", "new-group"):
         mira.go(path)
         yield name, mira
@@ -111,6 +115,9 @@ def settings(world, mira):
         mira.go(f"settings/{page}".rstrip("/"))
         mira.see(".page .set")
         yield page or "settings", mira
+    mira.go("settings/link")
+    mira.see(".page .qr")
+    yield "own-link", mira
     mira.click(".list button", "Log out")
     yield "log-out", mira
     mira.push("Stay")

@@ -127,6 +127,45 @@ def test_ending_a_link_ends_its_invitation(world):
     only_the_personal_one_is_left()
     has_ended(third)
 
+    # The maker's browser is closed while she loses her role.
+    fourth = make_link(anna, group)
+    anna.page.goto("about:blank")
+    ben.click(f"#member-{anna.name}")
+    ben.see("dialog", "can come back by the link")
+    ben.push("Make a plain member")
+    ben.see_no(f"#member-{anna.name} .val")
+    anna.page.goto(world.urls[0])
+    anna.see(".app")
+    only_the_personal_one_is_left()
+    has_ended(fourth)
+
+    fifth = make_link(ben, group, "Make a new link")
+    ben.api("PUT", f"groups/{group}/admins/{anna.name}")
+    anna.api("DELETE", f"groups/{group}/members/{ben.name}")
+    until("the withdrawal", lambda: not invitations(ben))
+    has_ended(fifth)
+
+
+def test_a_link_does_nothing_that_the_person_has_not_read_and_chosen(world):
+    anna, ben = person(world, "anna", "Anna"), person(world, "ben", "Ben")
+    operate(world, "sign-up", "invitation", "--users-invite")
+    choir, club = anna.make_group("Choir"), anna.make_group("Club")
+    to_choir, to_club = make_link(anna, choir), make_link(anna, club)
+    ben.page.goto(to_choir)
+    ben.push("Stay out")
+    mixed = world.visit("mixed", url=f"{to_choir.rsplit('=', 1)[0]}={to_club.rsplit('=', 1)[1]}")
+    status = mixed.see("[role=status]", "You will be in").inner_text()
+    assert "Choir" in status and "Club" in status, status
+    same([len(anna.api("GET", f"groups/{group}")["members"]) for group in (choir, club)], [1, 1])
+    same([invitation["used"] for invitation in invitations(anna)], [0, 0])
+
+    operate(world, "sign-up", "closed")
+    mixed.page.reload()
+    mixed.see("h1", "Welcome back")
+    mixed.see_no("#display-name")
+    anna.page.reload()
+    anna.see(".side .hint", "works only for people with an account")
+
 
 def test_both_sides_are_told_where_a_link_gives_no_account(world):
     anna = person(world, "anna", "Anna")
@@ -190,12 +229,34 @@ def test_groups_are_made_of_people_whom_one_knows(world):
     ben.see(".side", "4 members")
 
 
+def test_a_member_is_offered_for_a_mention_a_forward_and_beside_a_namesake(world):
+    anna, rosa, stranger = person(world, "ab1", "Anna"), person(world, "r47", "Grandma Rósa"), world.person("grand")
+    anna.make_group("Family", rosa)
+    anna.see(".room .bar", "Grandma")
+    anna.page.fill("#write", "@rosa")
+    anna.see("#mentions", "Grandma Rósa")
+    anna.say("Cake at four")
+    anna.choose("Forward")
+    anna.page.fill("#forward-to", "rosa")
+    anna.click("dialog label", "Grandma Rósa")
+    anna.push("Forward")
+    rosa.see(f".row[href='#/chat/{anna.name}']", "Cake at four")
+
+    anna.go("new")
+    anna.page.fill(".find input", stranger.name)
+    anna.press("Enter")
+    for other in stranger, rosa:
+        anna.see(f".list a[href='#/chat/{other.name}']")
+    assert anna.page.url.endswith("#/new")
+
+
 def test_an_invitation_opens_the_chat_and_each_may_add_the_other(world):
     anna = person(world, "anna", "Anna Berg")
     operate(world, "sign-up", "invitation", "--users-invite")
     code = anna.api("POST", "invitations", {"uses": 2})["code"]
-    ben = person(world, "ben", "Ben Holm", url=f"{world.urls[0]}#invite={code}")
-    ben.see("dialog", "Anna Berg")
+    ben = world.visit(world.new_name("ben"), url=f"{world.urls[0]}#invite={code}", **PHONE)
+    review(ben, "invitation-form", lambda tab: tab.see("[role=status]", "👋"))
+    sign_up(ben, "Ben Holm").see("dialog", "Anna Berg")
     review(ben, "contact-offer")
     ben.push("Not now")
     ben.see(".room h1", "Anna Berg")

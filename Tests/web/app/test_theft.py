@@ -257,7 +257,7 @@ def test_an_admin_withdraws_an_invitation(world):
     same(len(jonas.api("GET", "requests")["invitations"]), 1)
     mira.go(f"chat/{group}/details")
     mira.push("Withdraw an invitation")
-    mira.page.fill("#field-0", jonas.name)
+    mira.page.fill("#group-others", jonas.name)
     mira.press("Enter")
     mira.see_no("dialog")
     mira.see(".event", "was withdrawn")

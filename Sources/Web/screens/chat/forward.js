@@ -7,6 +7,7 @@ import { t } from "../../languages/text.js";
 import { matcher } from "../../typing/search.js";
 import { holdOf } from "../details/safety.js";
 import { preview } from "../home/sentences.js";
+import { recipients } from "../list/people.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {import("../../history/entry.js").Entry} Entry */
@@ -18,7 +19,7 @@ import { preview } from "../home/sentences.js";
  * @param {Entry} entry
  */
 export function forward(home, entry) {
-    const chats = home.list.filter(({ name }) => !home.barrierOf(name) && !holdOf(home, name)).map(({ name }) => {
+    const chats = recipients(home).filter((name) => !home.barrierOf(name) && !holdOf(home, name)).map((name) => {
         const box = make("input", { type: "checkbox" });
         return { name, box, row: make("label", { class: "row" }, person(home, name), box) };
     });

@@ -1,6 +1,7 @@
 import { make } from "../../elements/make.js";
 import { person } from "../../elements/parts.js";
 import { t } from "../../languages/text.js";
+import { fold, matcher } from "../../typing/search.js";
 
 const offeredMax = 5;
 const begunMention = /(?<=^|[\s(])@([^\s@]{0,64})$/u;
@@ -36,7 +37,7 @@ export function mentionPicker(home, chat, field) {
     };
     const offer = () => {
         const start = typed()?.[1].toLowerCase();
-        show(start === undefined ? [] : membersBeginning(home, chat, start));
+        show(start === undefined ? [] : membersMatching(home, chat, start));
     };
     field.addEventListener("input", offer);
     field.addEventListener("blur", () => show([]));
@@ -63,9 +64,12 @@ export function mentionPicker(home, chat, field) {
  * @param {string} chat
  * @param {string} start
  */
-function membersBeginning(home, chat, start) {
-    const fits = (/** @type {string} */ user) =>
-        ` ${user} ${home.known.get(user)?.displayName ?? ""}`.toLowerCase().includes(` ${start}`);
-    return home.membersOf(chat).map(({ user }) => user).filter((user) => user !== home.user && fits(user))
-        .sort((a, b) => Number(b === start) - Number(a === start)).slice(0, offeredMax);
+function membersMatching(home, chat, start) {
+    const matches = matcher(start);
+    const namesOf = (/** @type {string} */ user) => ` ${user} ${home.known.get(user)?.displayName ?? ""}`;
+    const rank = (/** @type {string} */ user) =>
+        Number(user === start) + Number(fold(namesOf(user)).includes(fold(` ${start}`)));
+    return home.membersOf(chat).map(({ user }) => user)
+        .filter((user) => user !== home.user && matches(namesOf(user)))
+        .sort((a, b) => rank(b) - rank(a)).slice(0, offeredMax);
 }

@@ -135,6 +135,11 @@ export class Room extends Pane {
         this.#latest = Math.max(this.#latest, last?.key ?? 0, this.#entries.at(-1)?.key ?? 0);
         this.#isLoaded = true;
         this.draw();
+        const wave = this.#entries.find(({ key, note }) => key === first && note === "invited");
+        if (wave) {
+            // A failure only loses an offer.
+            import("../login/first-meeting.js").then((code) => code.meetNewcomer(this.home, wave)).catch(() => {});
+        }
         if (this.#found) return;
         const mark = this.#messages.querySelector("#new");
         if (mark) mark.scrollIntoView({ block: "center" });

@@ -1,10 +1,9 @@
-import { ask, openForm, toast } from "../../elements/dialogs.js";
+import { ask, toast } from "../../elements/dialogs.js";
 import { fillIn } from "../../elements/fill-in.js";
 import { egg, fill, make, refill, tool } from "../../elements/make.js";
 import { action, choice, person, section } from "../../elements/parts.js";
 import { selection } from "../../elements/selection.js";
 import { isolate, t, tCount } from "../../languages/text.js";
-import { readNames } from "../../typing/people.js";
 import { go, pathTo } from "../../wording/route.js";
 import { lastSeen } from "../../wording/last-seen.js";
 import { lifetimes, span } from "../../wording/words.js";
@@ -12,8 +11,7 @@ import { barrierSentence } from "../chat/barrier.js";
 import { makePoll } from "../chat/polls.js";
 import { richText } from "../chat/rich-text.js";
 import { isGroup } from "../home/home.js";
-import { naming } from "../list/finding.js";
-import { PeopleChoice } from "../list/people.js";
+import { choosePeople } from "../list/people.js";
 import { Pane } from "../pane.js";
 import { portraitButtons } from "../settings/portrait-choice.js";
 import { askToErase, deleteChat } from "./chat-removal.js";
@@ -167,18 +165,15 @@ export class Details extends Pane {
             hint: t("Everybody in it sees the name."),
             save: ([text]) => this.#change(() => home.api.patch(path, { name: text })),
         });
-        const add = () => {
-            const people = new PeopleChoice(home, name);
-            const save = () => this.#change(() =>
-                naming(home.api, people.chosen, (names) => home.client.addMembers(name, names)));
-            openForm({ title: t("Add people"), content: [make("div", {}, people)], deed: t("Add"), save });
-        };
-        const uninvite = () => fillIn({
-            title: t("Withdraw an invitation"), fields: [{ label: t("User name") }],
-            hint: t("The members are told."), deed: t("Withdraw"),
-            save: ([text]) => this.#change(() => naming(home.api, readNames(text), async (names) => {
+        const add = () => choosePeople(home, name, {
+            title: t("Add people"), deed: t("Add"),
+            take: (names) => this.#change(() => home.client.addMembers(name, names)),
+        });
+        const uninvite = () => choosePeople(home, name, {
+            title: t("Withdraw an invitation"), hint: t("The members are told."), deed: t("Withdraw"),
+            take: (names) => this.#change(async () => {
                 for (const user of names) await home.client.uninvite(name, user);
-            })),
+            }),
         });
         return [
             this.#hero(tCount(members.length, "{count} member", "{count} members"),
@@ -232,6 +227,8 @@ export class Details extends Pane {
         if (user === me) return;
         const path = `groups/${this.name}`;
         const answer = !isAdmin ? "write" : await ask({
+            more: [this.home.known.get(this.name)?.hasLink
+                && make("p", { class: "hint" }, t("Whoever is removed can come back by the link until you end it."))],
             title: this.home.titleOf(user), text: t("{name}, in this group", { name: user }), keep: t("Close"),
             choices: [
                 { value: "remove", text: t("Remove"), isBad: true },

@@ -1,10 +1,10 @@
-import { Refusal } from "../../api/api.js";
 import { copy } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { action, section } from "../../elements/parts.js";
 import { t } from "../../languages/text.js";
 import { groupPath } from "../../typing/own-links.js";
 import { fullDate } from "../../wording/words.js";
+import { withdraw } from "./link-upkeep.js";
 
 // A group's invite link, as its admins see it. Where an account needs an invitation, the link carries one.
 
@@ -13,8 +13,6 @@ import { fullDate } from "../../wording/words.js";
 
 /** The most that the nodes allow a user. */
 const terms = { uses: 100, lifetimeS: 30 * 24 * 3600 };
-/** When to ask again for a new member's name, which is set just after the account has joined. */
-const namePausesMs = [2000, 30_000];
 /** The groups whose link still lacks its invitation. Nobody should copy it yet. */
 const unfinished = new Set();
 
@@ -29,11 +27,6 @@ export function linkOf(home, group) {
 /** @param {Home} home @returns {Promise<Invitation[]>} */
 const invitationsOf = async (home) => (await home.api.get("invitations")).invitations;
 
-/** @param {Home} home @param {string} id */
-const withdraw = (home, id) => home.api.delete(`invitations/${id}`).catch((error) => {
-    if (!(error instanceof Refusal) || error.code !== "UNKNOWN_INVITATION") throw error;
-});
-
 /** @param {Home} home @param {string} group Another device may have made the link, so its terms identify it. */
 async function withdrawAll(home, group) {
     for (const { id, uses, groups } of await invitationsOf(home)) {
@@ -46,8 +39,9 @@ async function renew(home, group) {
     const { mode, usersInvite } = await home.api.get("sign-up");
     unfinished.add(group);
     try {
-        const link = await home.client.openLink(group);
+        // First, because the new link replaces what this device knows of the old one.
         await withdrawAll(home, group);
+        const link = await home.client.openLink(group);
         if (mode !== "invitation" || !usersInvite) return;
         const { id, code } = await home.api.post("invitations", { ...terms, groups: [group] });
         await home.client.keep(group, { link: { ...link, invitation: { id, code } } });
@@ -63,46 +57,25 @@ async function end(home, group) {
     await withdrawAll(home, group);
 }
 
-/** @param {Home} home @param {string} group Another admin can end the link, but not this person's invitation. */
-async function withdrawOutdated(home, group) {
-    const { link, linkVersion = 0 } = home.chats.get(group) ?? {};
-    if (!link?.invitation || link.version >= linkVersion) return;
-    await withdraw(home, link.invitation.id);
-    const isSame = home.chats.get(group)?.link?.secret === link.secret && !unfinished.has(group);
-    if (isSame) await home.client.keep(group, { link: undefined });
-}
-
-/**
- * Follows the end of a link, and a person who has come in by it. After a failure the group's details try again.
- *
- * @param {Home} home
- * @param {import("../../history/entry.js").Entry} entry
- */
-export async function followLink(home, { chat, author, event }) {
-    if (event?.event !== "joined") return withdrawOutdated(home, chat);
-    const user = event.by ?? author;
-    for (const pauseMs of namePausesMs) {
-        await new Promise((resolve) => setTimeout(resolve, pauseMs));
-        if (home.isClosed || home.known.get(user)?.displayName) return;
-        await home.refresh(user);
-    }
-}
-
 /** @param {Home} home @param {string} group What the link does, or would do, for a person without an account. */
 async function newcomerSentence(home, group) {
-    const { mode, usersInvite } = await home.api.get("sign-up");
+    const { mode, usersInvite, passwords } = await home.api.get("sign-up");
     if (mode === "closed" || (mode === "invitation" && !usersInvite)) {
         return t("The link works only for people with an account here. Only the people who run this server can give "
             + "a newcomer one.");
     }
-    if (mode === "open" || !home.known.get(group)?.hasLink) return t("Newcomers can make an account with the link.");
+    const condition = passwords ? ""
+        : ` ${t("They need a login with {provider}.", { provider: (await home.api.get("sso")).label })}`;
+    if (mode === "open" || !home.known.get(group)?.hasLink) {
+        return t("Newcomers can make an account with the link.") + condition;
+    }
     // This device cannot tell what another one's link carries.
     if (!linkOf(home, group)) return "";
     const own = home.chats.get(group)?.link?.invitation?.id;
     const invitation = (await invitationsOf(home)).find(({ id, used, uses }) => id === own && used < uses);
     return invitation
         ? t("Until {date}, up to {uses} newcomers can make an account with the link.",
-            { date: fullDate(invitation.expiresAtMs), uses: invitation.uses })
+            { date: fullDate(invitation.expiresAtMs), uses: invitation.uses }) + condition
         : t("This link works only for people with an account here. A new one serves newcomers too.");
 }
 
@@ -117,7 +90,6 @@ export function linkSection(home, group, change) {
     // Without a network the section says nothing about newcomers.
     newcomerSentence(home, group).then((text) => Object.assign(newcomers, { textContent: text, hidden: !text }),
         () => {});
-    withdrawOutdated(home, group).catch(() => {});
     return section(t("Invite link"), [
         link && make("p", { class: "row link", dir: "ltr" }, link),
         hasLink && !link && !unfinished.has(group)

@@ -17,6 +17,8 @@ const way = (href, symbol, text) => make("a", { class: "row", href },
 export class NewChat extends Pane {
     #known = new KnownPeople(this.home);
     #people = make("ul");
+    /** Somebody whose user name is also part of the name of a person whom one knows. */
+    #namesake = make("div");
     #field = make("input", {
         type: "search", placeholder: t("Name, e-mail or number"), autocomplete: "off", autocapitalize: "none",
     });
@@ -29,7 +31,7 @@ export class NewChat extends Pane {
             make("form", { class: "rows", submit },
                 make("label", { class: "find" }, icon("search", "s"),
                     make("span", { class: "sr" }, t("Name, e-mail or number")), this.#field), this.alert),
-            make("div", { class: "scroll", tabindex: -1 }, make("div", { class: "rows" },
+            make("div", { class: "scroll", tabindex: -1 }, make("div", { class: "rows" }, this.#namesake,
                 way("#/new-group", "users", t("New group")), way("#/settings/link", "qr", t("My link")),
                 this.#invite, make("h2", { class: "over" }, t("People you know")), this.#people,
                 make("p", { class: "hint foot-note" },
@@ -37,6 +39,7 @@ export class NewChat extends Pane {
         this.listen(this.#field, "input", () => {
             // A number reads from left to right in every language.
             this.#field.dir = this.#field.value ? "auto" : "";
+            this.#namesake.replaceChildren();
             this.draw();
         });
         this.#field.focus();
@@ -44,8 +47,12 @@ export class NewChat extends Pane {
 
     draw() {
         this.#invite.hidden = !this.home.mayInvite;
-        follow(this.#people, this.#known.matching(this.#field.value), ({ key }) =>
-            make("li", {}, make("a", { class: "row", href: pathTo("chat", key) }, person(this.home, key, key))));
+        follow(this.#people, this.#known.matching(this.#field.value), ({ key }) => make("li", {}, this.#row(key)));
+    }
+
+    /** @param {string} user */
+    #row(user) {
+        return make("a", { class: "row", href: pathTo("chat", user) }, person(this.home, user, user));
     }
 
     async #find() {
@@ -54,16 +61,15 @@ export class NewChat extends Pane {
         // On an iPhone's home screen, a link can only be pasted.
         const path = text.includes(location.host) && pathIn(text);
         if (path) return location.assign(path);
-        try {
-            const found = await findPerson(this.home.api, text);
-            this.home.learn(found.user, found);
-            go("chat", found.user);
-        } catch (error) {
-            const [first, second] = this.#known.matching(text);
-            if (!first) throw error;
-            if (second) this.#people.querySelector("a")?.focus();
-            else go("chat", first.key);
-        }
+        const known = this.#known.matching(text).map(({ key }) => key);
+        const found = await findPerson(this.home.api, text).catch((error) => {
+            if (known.length === 0) throw error;
+        });
+        if (found) this.home.learn(found.user, found);
+        const meant = !found ? known : known.includes(found.user) ? [found.user] : [found.user, ...known];
+        if (meant.length === 1) return go("chat", meant[0]);
+        if (found) this.#namesake.replaceChildren(this.#row(found.user));
+        this.#people.querySelector("a")?.focus();
     }
 }
 

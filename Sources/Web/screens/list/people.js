@@ -1,3 +1,4 @@
+import { openForm } from "../../elements/dialogs.js";
 import { fill, follow, make } from "../../elements/make.js";
 import { field, person } from "../../elements/parts.js";
 import { locale, t } from "../../languages/text.js";
@@ -5,8 +6,29 @@ import { readNames } from "../../typing/people.js";
 import { matcher } from "../../typing/search.js";
 import { isGroup } from "../home/home.js";
 import { Pane } from "../pane.js";
+import { naming } from "./finding.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
+
+/** Each name that is asked for, or shown, costs a request that counts against a limit. */
+const namedMax = 200;
+
+/**
+ * Those with a conversation, and the members of one's groups. Small groups come first.
+ *
+ * @param {Home} home
+ * @param {string[]} [contacts]
+ */
+function acquaintances(home, contacts = []) {
+    const circles = [...home.chats.keys()]
+        .map((name) => (isGroup(name) ? home.membersOf(name).map(({ user }) => user) : [name]))
+        .sort((a, b) => a.length - b.length);
+    return [...new Set([...contacts, ...circles.flat()])].filter((name) => name !== home.user && !home.barrierOf(name));
+}
+
+/** @param {Home} home The chats of the list, and then people with whom there is none yet. */
+export const recipients = (home) =>
+    [...new Set([...home.list.map(({ name }) => name), ...acquaintances(home).slice(0, namedMax)])];
 
 /** The people whom one knows: contacts, those with a conversation, and the members of one's groups. */
 export class KnownPeople {
@@ -23,16 +45,14 @@ export class KnownPeople {
         }, () => {});
     }
 
-    /** @param {string} text Those whose names have all its words, by name. */
-    matching(text) {
+    /** @param {string} text Those whose names have all its words, by name. @param {string[]} [without] */
+    matching(text, without = []) {
         const home = this.#home;
-        const matches = matcher(text);
-        const met = [...home.chats.keys()]
-            .flatMap((name) => (isGroup(name) ? home.membersOf(name).map(({ user }) => user) : name));
-        return [...new Set([...this.#contacts, ...met])]
-            .filter((name) => name !== home.user && !home.known.get(name)?.isGone)
-            .map((name) => ({ key: name, title: home.titleOf(name) }))
-            .filter(({ key, title }) => matches(`${title} ${key}`))
+        const [matches, hidden] = [matcher(text), new Set(without)];
+        const storedName = (/** @type {string} */ user) => home.known.get(user)?.displayName;
+        return acquaintances(home, this.#contacts).filter((name) => !hidden.has(name))
+            .map((key, i) => ({ key, title: (i < namedMax ? home.titleOf(key) : storedName(key)) || key }))
+            .filter(({ key, title }) => matches(`${title} ${key}`)).slice(0, namedMax)
             .sort((a, b) => a.title.localeCompare(b.title, locale));
     }
 }
@@ -70,11 +90,12 @@ export class PeopleChoice extends Pane {
     }
 
     draw() {
-        const members = new Set(this.home.membersOf(this.name).map(({ user }) => user));
-        const all = this.#known.matching("").filter(({ key }) => !members.has(key));
-        const found = new Set(this.#known.matching(this.#filter.value).map(({ key }) => key));
-        this.#search.hidden = this.#list.hidden = all.length === 0;
-        follow(this.#rows, all.filter(({ key }) => found.has(key) || this.#ticked.has(key)), ({ key }) => {
+        const members = this.home.membersOf(this.name).map(({ user }) => user);
+        const found = this.#known.matching(this.#filter.value, members);
+        const ticked = [...this.#ticked].filter((name) => !found.some(({ key }) => key === name))
+            .map((key) => ({ key, title: this.home.titleOf(key) }));
+        this.#search.hidden = this.#list.hidden = !this.#filter.value && found.length + ticked.length === 0;
+        follow(this.#rows, [...found, ...ticked], ({ key }) => {
             const change = () => void (box.checked ? this.#ticked.add(key) : this.#ticked.delete(key));
             const box = make("input", { type: "checkbox", checked: this.#ticked.has(key), change });
             return make("li", {}, make("label", { class: "row" }, person(this.home, key, key), box));
@@ -83,3 +104,18 @@ export class PeopleChoice extends Pane {
 }
 
 customElements.define("roost-people-choice", PeopleChoice);
+
+/**
+ * Asks for people who are not in a group.
+ *
+ * @param {Home} home
+ * @param {string} group
+ * @param {{ title: string, hint?: string, deed: string, take: (names: string[]) => Promise<unknown> }} question
+ */
+export function choosePeople(home, group, { title, hint, deed, take }) {
+    const people = new PeopleChoice(home, group);
+    openForm({
+        title, deed, content: [make("div", {}, people), hint && make("p", { class: "hint" }, hint)],
+        save: () => naming(home.api, people.chosen, take),
+    });
+}

@@ -2,17 +2,14 @@ import { loadAccount } from "../../account/account.js";
 import { leaveForProvider } from "../../account/sign-on.js";
 import { Api, Refusal } from "../../api/api.js";
 import { toast } from "../../elements/dialogs.js";
-import { fillIn } from "../../elements/fill-in.js";
 import { fill, icon, instead, logo, make } from "../../elements/make.js";
 import { button, field } from "../../elements/parts.js";
 import { t, tParts } from "../../languages/text.js";
-import { pathIn, readGroupLink } from "../../typing/own-links.js";
 import { nameOrText } from "../../typing/people.js";
 import { dropLink, linkValues } from "../../wording/route.js";
-import { deviceTitle, explain, fullDate, list } from "../../wording/words.js";
+import { deviceTitle, explain, fullDate, reasonOf } from "../../wording/words.js";
 import { heading, showNotice } from "../doorstep.js";
 import { howToInstall, isIosBrowser, isIosHomeScreen } from "../platform.js";
-import { Destination } from "./destination.js";
 import { longCodeInput } from "./proof.js";
 
 /** @typedef {import("../../account/account.js").Account} Account */
@@ -78,16 +75,11 @@ function tellRefused(error) {
     });
 }
 
-/** On an iPhone, links open in Safari and never on the home screen. */
-const pasteLink = () => fillIn({
-    title: t("Paste your link"), fields: [{ label: t("Link") }], deed: t("Open it"),
-    hint: t("An invitation, or a link for a new password."),
-    save: async ([text]) => {
-        const hash = pathIn(text);
-        if (!hash) throw new Refusal("", t("copy the whole link"));
-        location.hash = hash;
-    },
-});
+const pasteLink = async () => (await import("./paste-link.js")).pasteLink();
+
+const hasLink = () => /^#(invite=|\/join\/|\/chat\/)/.test(location.hash);
+/** A link that is opened in this tab changes only the end of its address. */
+const followLink = () => hasLink() && location.reload();
 
 const browsers = { Firefox: "Firefox", Edg: "Edge", OPR: "Opera", Chrome: "Chrome", Safari: "Safari" };
 const systems = ["Android", "iPhone", "iPad", "Windows", "Mac", "Linux"];
@@ -103,14 +95,14 @@ function deviceName() {
 /** @param {string} title @param {string} text */
 const card = (title, text) => make("section", { class: "card" }, make("h2", {}, title), make("p", {}, text));
 
-/** @param {Door} door @param {boolean} hasLink */
-function iosAdvice(door, hasLink) {
+/** @param {Door} door */
+function iosAdvice(door) {
     if (isIosBrowser) {
         return card(t("Put Roost on your home screen first"), [
             howToInstall,
             t("Then go on there. In this browser you get no notifications, and it may delete your chats after a week "
                 + "without a visit."),
-            hasLink ? t("Copy this page’s address, and choose “I have a link” there.") : "",
+            hasLink() ? t("Copy this page’s address, and choose “I have a link” there.") : "",
         ].join(" "));
     }
     return isIosHomeScreen && door === "login" && card(t("Have you used Roost in Safari?"),
@@ -123,17 +115,13 @@ export class Gate extends HTMLElement {
     #enter;
     #door;
     #known;
-    #destination = new Destination();
+    /** @type {import("./destination.js").Destination | undefined} */
+    #destination;
     #reset = linkValues().get("reset");
     #ticket = "";
     #hasFixedName = false;
     /** How one gets in here. The defaults hold for an older node, and without a network. */
-    #offer = {
-        mode: "open", usersInvite: false, passwords: true, label: "", inviter: "", inviterName: "",
-        groups: /** @type {string[]} */ ([]),
-    };
-    /** A link that is opened in this tab changes only the end of its address. */
-    #followLink = () => (readGroupLink(location.hash) || location.hash.startsWith("#/chat/")) && location.reload();
+    #offer = { mode: "open", usersInvite: false, passwords: true, label: "" };
 
     /**
      * @param {Door} door
@@ -151,16 +139,16 @@ export class Gate extends HTMLElement {
 
     connectedCallback() {
         fill(this, { class: "form" });
-        addEventListener("hashchange", this.#followLink);
+        addEventListener("hashchange", followLink);
         this.#prepare().catch(tellRefused);
     }
 
     disconnectedCallback() {
-        removeEventListener("hashchange", this.#followLink);
+        removeEventListener("hashchange", followLink);
     }
 
     get #invitation() {
-        return this.#destination.invitation;
+        return this.#destination?.invitation;
     }
 
     async #prepare() {
@@ -174,17 +162,23 @@ export class Gate extends HTMLElement {
                 return this.#show("login");
             }
             [this.#known.name, this.#ticket, this.#hasFixedName] = [name, ticket, fixedName];
-            if (this.#destination.link) await this.#destination.check();
+            await this.#readLink();
         } else if (this.#door === "reset") {
             this.#known.name = (await api.post("password-reset", { code: this.#reset })).user;
         } else {
             Object.assign(this.#offer, ...await Promise.all([
                 ...["sign-up", "sso"].map((path) => api.get(path).catch(() => ({}))),
-                this.#destination.check(),
+                this.#readLink(),
             ]));
         }
         this.#show(this.#mayCreate ? this.#door : "login");
         if (this.#known.isStolen) await this.#chooseWayBack(this.#known.name ?? "");
+    }
+
+    async #readLink() {
+        if (!hasLink()) return;
+        this.#destination = new (await import("./destination.js")).Destination();
+        await this.#destination.check();
     }
 
     /** @param {string} user */
@@ -216,20 +210,17 @@ export class Gate extends HTMLElement {
         return { ...created, ...await this.#logIn("sessions", { name, password: this.#ticket }) };
     }
 
-    /**
-     * @param {Account & { inviter?: string, groupsNotJoined?: string[] }} account
-     * @param {string} displayName
-     */
+    /** @param {Account & { groupsNotJoined?: string[] }} account @param {string} displayName */
     async #finishNew(account, displayName) {
-        const { link, invitation } = this.#destination;
         // The account exists by now, so a name that fails must not lead back to the form.
         const api = new Api(account.token);
         const problem = displayName && await api.patch("me", { displayName }).then(() => "", explain);
-        const arrival = (link || invitation) && await import("./arrival.js").catch(() => undefined);
-        if (arrival) dropLink();
-        const home = await this.#finish(account);
-        if (problem) toast(problem);
-        if (home && arrival) await arrival.arrive(home, account, link);
+        const enter = async () => {
+            const home = await this.#finish(account);
+            if (problem) toast(problem);
+            return home;
+        };
+        await (this.#destination?.arrive(enter, account.groupsNotJoined) ?? enter());
     }
 
     /** @param {Account} account */
@@ -244,19 +235,6 @@ export class Gate extends HTMLElement {
     }
 
     /** @param {Door} door */
-    #heading(door) {
-        const { title, intro } = texts[door];
-        if (door !== "create" || !this.#invitation) return heading(title, ...intro());
-        const { inviter, inviterName, groups } = this.#offer;
-        // Anybody can choose any display name.
-        const user = inviter && inviter !== inviterName && t("The invitation is from {user}.", { user: `@${inviter}` });
-        return heading(inviterName ? t("{name} invites you", { name: inviterName }) : t("You are invited"),
-            user, user && " ", ...tParts("Make your account at {host}.", { host: host() }), " ",
-            groups.length > 0 && !this.#destination.link
-                && t("You will be in {groups}.", { groups: list(groups.map((name) => `“${name}”`)) }));
-    }
-
-    /** @param {Door} door */
     #show(door) {
         this.replaceChildren(this.#form(door));
         ([...this.querySelectorAll("input")].find(({ value }) => !value) ?? this.querySelector("button"))?.focus();
@@ -264,8 +242,8 @@ export class Gate extends HTMLElement {
 
     /** @param {Door} door */
     #form(door) {
-        const { passwords, label } = this.#offer;
-        const { isNamed } = this.#destination;
+        const { mode, passwords, label } = this.#offer;
+        const destination = this.#destination;
         const isNew = door !== "login";
         const creates = door === "create" || door === "name";
         // The nodes take 128 bytes.
@@ -305,10 +283,11 @@ export class Gate extends HTMLElement {
         });
         const hasTabs = passwords && this.#mayCreate && ["create", "login"].includes(door);
         const signOn = () => leaveForProvider(this.#invitation).catch(tell);
-        const advice = !this.#mayCreate && card(t("New here?"), this.#destination.advice(this.#offer));
+        const advice = !this.#mayCreate && card(t("New here?"),
+            destination?.advice(this.#offer) ?? reasonOf(mode === "closed" ? "SIGN_UP_CLOSED" : "INVITATION_NEEDED"));
         return make("form", { submit },
-            logo(), this.#heading(door), this.#destination.line(creates), isNamed && advice,
-            iosAdvice(door, isNamed || !!this.#invitation),
+            logo(), (door === "create" && destination?.heading(host())) || heading(text.title, ...text.intro()),
+            destination?.line(creates), destination && advice, iosAdvice(door),
             hasTabs && make("nav", { class: "tabs", "aria-label": t("Account") },
                 this.#tab("create", door), this.#tab("login", door)),
             passwords && creates && field(t("Your name"), displayName, t("Others see it. You can add it later too.")),
@@ -324,7 +303,7 @@ export class Gate extends HTMLElement {
             door === "recover" && button(t("Go to the login"), () => this.#show("login"), "text-btn"),
             ["login", "recover"].includes(door) && button(t("Somebody else has my account"),
                 () => this.#chooseWayBack(nameOrText(name.value)).catch(tell), "text-btn"),
-            !isNamed && advice,
+            !destination && advice,
             (!this.#mayCreate || isIosHomeScreen) && button(t("I have a link"), pasteLink, "text-btn"),
             make("p", { class: "hint honest" }, icon("lock", "s"), make("span", {}, t("Messages are encrypted end to "
                 + "end. The page that does it comes from this server, so you trust the people who run it not to "
