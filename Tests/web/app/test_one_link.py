@@ -236,6 +236,7 @@ def test_a_member_is_offered_for_a_mention_a_forward_and_beside_a_namesake(world
     anna.page.fill("#write", "@rosa")
     anna.see("#mentions", "Grandma Rósa")
     anna.say("Cake at four")
+    anna.see(".mine", "Cake at four")
     anna.choose("Forward")
     anna.page.fill("#forward-to", "rosa")
     anna.click("dialog label", "Grandma Rósa")
