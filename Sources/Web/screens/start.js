@@ -1,5 +1,5 @@
 import { forgetAccount, keepAccount, loadAccount, retireAccount } from "../account/account.js";
-import { ask, toast } from "../elements/dialogs.js";
+import { toast } from "../elements/dialogs.js";
 import { button } from "../elements/parts.js";
 import { DatabaseClosed } from "../history/database.js";
 import { deleteLocalStores } from "../history/local-store.js";
@@ -69,10 +69,7 @@ const loadFarewells = () => import("./login/farewells.js").catch((error) => {
     throw error;
 });
 
-const mayDeleteChats = () => ask({
-    title: t("Delete the chats?"), text: t("They are gone from this browser for good."), keep: t("Keep them"),
-    choices: [{ value: "delete", text: t("Delete"), isBad: true }],
-});
+const mayDeleteChats = async () => (await loadFarewells()).mayDeleteChats();
 
 /** @param {Account} account @param {Known} known */
 async function tellRemoved(account, known) {

@@ -80,8 +80,7 @@ export class NewGroup extends Pane {
 
     begin() {
         const submit = instead(() => this.attempt(() => this.#create()));
-        const name = field(t("Name"), this.#name);
-        name.classList.add("set");
+        const name = make("div", { class: "set" }, field(t("Name"), this.#name));
         const form = make("form", { class: "pane", submit },
             head(t("New group"), { href: "#/new", label: t("Back") },
                 make("button", { class: "btn main" }, t("Create"))),

@@ -1,3 +1,4 @@
+import { ask } from "../../elements/dialogs.js";
 import { button } from "../../elements/parts.js";
 import { t } from "../../languages/text.js";
 import { showNotice } from "../doorstep.js";
@@ -47,3 +48,8 @@ export function showDeletion(isComplete, click) {
     const title = isComplete ? t("Your account is deleted") : t("Your account is closed");
     showNotice({ title, text, button: { text: t("Done"), click } });
 }
+
+export const mayDeleteChats = () => ask({
+    title: t("Delete the chats?"), text: t("They are gone from this browser for good."), keep: t("Keep them"),
+    choices: [{ value: "delete", text: t("Delete"), isBad: true }],
+});

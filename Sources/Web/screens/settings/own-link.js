@@ -17,7 +17,7 @@ export async function ownLinkPage(home) {
     const { mode = "open", usersInvite } = await home.api.get("sign-up").catch(() => ({}));
     return [
         make("div", { class: "hero" }, link.length <= qrBytesMax && drawQrCode(link, t("The link as a code")),
-            make("p", { class: "soft" }, t("Whoever opens this link or scans its code can write to you."))),
+            make("p", { class: "soft" }, t("This link and its code open a chat with you."))),
         section("", [
             make("p", { class: "row link", dir: "ltr" }, link),
             action({ symbol: "copy", text: t("Copy the link"), act: () => copy(link) }),
