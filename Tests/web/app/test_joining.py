@@ -205,17 +205,17 @@ def test_a_login_at_the_provider_gives_an_account_and_no_keys(world):
 
 
 def test_a_groups_link_outlasts_a_login_at_the_provider(world):
-    olga = visit(world, "olga", link_of(world, "invite")).sign_up()
-    olga.go(f"chat/{olga.make_group('Choir')}/details")
-    olga.push("Make a link")
-    nina = visit(world, "nina", olga.see(".side .link").inner_text())
+    vera = visit(world, "vera", link_of(world, "invite")).sign_up()
+    vera.go(f"chat/{vera.make_group('Choir')}/details")
+    vera.push("Make a link")
+    nina = visit(world, "nina", vera.see(".side .link").inner_text())
     sign_on(nina, "nina@example.org")
     nina.see("h1", "Choose your user name")
     nina.see("[role=status]", "Choir")
     nina.page.fill("#display-name", "Nina Roth")
     nina.push("Create account")
     nina.see(".room h1", "Choir")
-    olga.see(".side .row", "Nina Roth")
+    vera.see(".side .row", "Nina Roth")
 
 
 def test_a_browser_keeps_its_keys_and_messages_when_its_login_ends(world, monkeypatch):
