@@ -96,10 +96,12 @@ def chats(world, mira, jonas, ada):
     mira.click(".room h1 a")
     mira.see(".side", "3 members")
     yield "group-info", mira
-    mira.push("Add people")
-    yield "add-people", mira
-    mira.press("Escape")
-    mira.see_no("dialog")
+    ada.go(f"chat/{group}/details")
+    ada.push("Add people")
+    yield "add-people", ada
+    ada.press("Escape")
+    ada.see_no("dialog")
+    ada.open_chat(group)
     for name, path in ("new-chat", "new"), ("new-group", "new-group"):
         mira.go(path)
         yield name, mira
