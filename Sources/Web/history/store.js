@@ -48,7 +48,8 @@ import { writersAfter } from "./writers.js";
  * @property {Record<string, { isOn: boolean, atMs: number }>} [choices] By kind, and a message's id.
  * @property {boolean} [isMentioned] An unread message names this person.
  * @property {import("./writers.js").Writers} [writers] Only admins write in this group.
- * @property {{ secret: string, version: number }} [link] The invite link that this device has made.
+ * @property {{ secret: string, version: number, invitation?: { id: string, code: string } }} [link] The invite link
+ *     that this device has made.
  * @property {number} [linkVersion] The group's version at the latest change of its link.
  */
 

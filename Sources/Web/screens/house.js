@@ -33,6 +33,10 @@ export class House extends Pane {
         this.listen(window, "online", () => this.home.client.hurry());
         this.listen(window, "offline", () => this.draw());
         this.listen(window, "focus", () => this.home.notifier.refresh());
+        this.listen(this.home, "entries", ({ detail }) => {
+            for (const entry of detail.entries) if (entry.event) this.#followLink(entry.chat, entry);
+        });
+        this.listen(this.home, "online", () => this.home.chats.forEach(({ name }) => this.#followLink(name)));
         // An upgrade of the cluster ends each connection.
         this.listen(this.home, "online", lookForRelease);
         void watchReleases((load) => {
@@ -87,7 +91,8 @@ export class House extends Pane {
         // Names become parts of requests. An address can come from anybody, as a link.
         if (name ? !namePattern.test(name) : ["chat", "request", "join"].includes(place)) return goInstead("");
         if (place === "join") {
-            return void import("./details/group-invitation.js").then((links) => links.joinByLink(home, name, detail));
+            const { hash } = location;
+            return void import("./details/group-invitation.js").then((links) => links.joinByLink(home, name, hash));
         }
         if (place === "share") {
             goInstead("");
@@ -118,6 +123,13 @@ export class House extends Pane {
             this.#panes.side = undefined;
             this.#keys.side = "";
         }
+    }
+
+    /** @param {string} chat @param {import("../history/entry.js").Entry} [entry] */
+    #followLink(chat, entry) {
+        if (entry?.event.event !== "joined" && !this.home.chats.get(chat)?.link?.invitation) return;
+        // The next connection tries again.
+        import("./details/link-upkeep.js").then((links) => links.followLink(this.home, chat, entry)).catch(() => {});
     }
 
     /** @param {"list" | "main" | "side"} place @param {string} key @param {() => HTMLElement} build */

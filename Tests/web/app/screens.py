@@ -118,6 +118,12 @@ def chats(world, mira, jonas, ada):
     mira.click(".room h1 a")
     mira.see(".side", "3 members")
     yield "group-info", mira
+    ada.go(f"chat/{group}/details")
+    ada.push("Add people")
+    yield "add-people", ada
+    ada.press("Escape")
+    ada.see_no("dialog")
+    ada.open_chat(group)
     for name, path in ("new-chat", "new"), ("new-group", "new-group"):
         mira.go(path)
         yield name, mira
@@ -139,6 +145,9 @@ def settings(world, mira):
         mira.go(f"settings/{page}".rstrip("/"))
         mira.see(".page .set")
         yield page or "settings", mira
+    mira.go("settings/link")
+    mira.see(".page .qr")
+    yield "own-link", mira
     mira.click(".list button", "Log out")
     yield "log-out", mira
     mira.push("Stay")

@@ -129,7 +129,7 @@ def test_invitations_reports_and_a_new_holder(world):
     jonas, late = visit(world, "jonas", link), visit(world, "late", link)
     look(jonas, "invited", "h1", "Mira <b>Holm invites you")
     late.see("p", "Sunday table")
-    jonas.sign_up().click(".row", "Sunday table")
+    jonas.sign_up().see(".room h1", "Sunday table")
     mira.open_chat(group)
     mira.see(".log", "came in")
     mira.tell(jonas, "Welcome")
@@ -202,6 +202,20 @@ def test_a_login_at_the_provider_gives_an_account_and_no_keys(world):
     sign_on(third, "Ada@example.org")
     third.enter_password("the next one")
     third.see("h1", "Is it you, ada?")
+
+
+def test_a_groups_link_outlasts_a_login_at_the_provider(world):
+    vera = visit(world, "vera", link_of(world, "invite")).sign_up()
+    vera.go(f"chat/{vera.make_group('Choir')}/details")
+    vera.push("Make a link")
+    nina = visit(world, "nina", vera.see(".side .link").inner_text())
+    sign_on(nina, "nina@example.org")
+    nina.see("h1", "Choose your user name")
+    nina.see("[role=status]", "Choir")
+    nina.page.fill("#display-name", "Nina Roth")
+    nina.push("Create account")
+    nina.see(".room h1", "Choir")
+    vera.see(".side .row", "Nina Roth")
 
 
 def test_a_browser_keeps_its_keys_and_messages_when_its_login_ends(world, monkeypatch):

@@ -5,6 +5,7 @@ import { field, person } from "../../elements/parts.js";
 import { t } from "../../languages/text.js";
 import { matcher } from "../../typing/search.js";
 import { holdOf } from "../details/safety.js";
+import { recipients } from "../list/people.js";
 import { untilClosed } from "./ended.js";
 
 /**
@@ -21,7 +22,7 @@ import { untilClosed } from "./ended.js";
  * @returns {Promise<boolean>}
  */
 export async function chooseChats(home, { title, about, deed, isSingle, signal, take }) {
-    const chats = home.list.filter(({ name }) => !home.barrierOf(name) && !holdOf(home, name)).map(({ name }) => {
+    const chats = recipients(home).filter((name) => !home.barrierOf(name) && !holdOf(home, name)).map((name) => {
         const box = make("input", { type: isSingle ? "radio" : "checkbox", name: "chat" });
         return { name, box, row: make("label", { class: "row" }, person(home, name), box) };
     });

@@ -7,6 +7,7 @@ import { listTime } from "../../wording/words.js";
 import { endedIn } from "../chat/ended.js";
 import { preview } from "../home/sentences.js";
 import { Pane } from "../pane.js";
+import { KnownPeople } from "./people.js";
 
 const pauseMs = 150;
 const foundMax = 50;
@@ -29,6 +30,7 @@ export class Search extends Pane {
     #field = make("input", { type: "search", autocomplete: "off" });
     #label = make("span", { class: "sr" });
     #back = tool("back", t("Back to chats"), { href: "#/", flip: true });
+    #known = new KnownPeople(this.home);
     #chats = make("ul");
     #messages = make("ul");
     #scope = make("h2", { class: "over" });
@@ -105,7 +107,9 @@ export class Search extends Pane {
     draw() {
         const { home } = this;
         const [wanted, matches] = [this.#text, matcher(this.#text)];
-        const chats = home.list.map(({ name }) => ({ key: name, name, title: home.titleOf(name), time: "", text: "" }))
+        const people = wanted ? this.#known.matching(wanted).map(({ key }) => key) : [];
+        const chats = [...new Set([...home.list.map(({ name }) => name), ...people])]
+            .map((name) => ({ key: name, name, title: home.titleOf(name), time: "", text: "" }))
             .filter(({ name, title }) => wanted && !this.name && matches(`${title} ${name}`));
         const messages = this.#found.map((entry) => ({
             key: `${entry.key}`, name: entry.chat, title: home.titleOf(entry.chat),

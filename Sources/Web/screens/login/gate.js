@@ -2,14 +2,12 @@ import { loadAccount } from "../../account/account.js";
 import { leaveForProvider } from "../../account/sign-on.js";
 import { Api, Refusal } from "../../api/api.js";
 import { toast } from "../../elements/dialogs.js";
-import { fillIn } from "../../elements/fill-in.js";
 import { fill, icon, instead, logo, make } from "../../elements/make.js";
 import { button, field } from "../../elements/parts.js";
 import { t, tParts } from "../../languages/text.js";
 import { nameOrText } from "../../typing/people.js";
 import { dropLink, linkValues } from "../../wording/route.js";
-import { deviceTitle, explain, fullDate, list, reasonOf } from "../../wording/words.js";
-import { groupInvitation } from "../details/group-invitation.js";
+import { deviceTitle, explain, fullDate, reasonOf } from "../../wording/words.js";
 import { heading, showNotice } from "../doorstep.js";
 import { howToInstall, isIosBrowser, isIosHomeScreen } from "../platform.js";
 import { longCodeInput } from "./proof.js";
@@ -77,16 +75,11 @@ function tellRefused(error) {
     });
 }
 
-/** On an iPhone, links open in Safari and never on the home screen. */
-const pasteLink = () => fillIn({
-    title: t("Paste your link"), fields: [{ label: t("Link") }], deed: t("Open it"),
-    hint: t("An invitation, or a link for a new password."),
-    save: async ([text]) => {
-        const [hash] = text.match(/#(invite|reset)=[\w.-]*\w/) ?? [];
-        if (!hash) throw new Refusal("", t("copy the whole link"));
-        location.hash = hash;
-    },
-});
+const pasteLink = async () => (await import("./paste-link.js")).pasteLink();
+
+const hasLink = () => /^#(invite=|\/join\/|\/chat\/)/.test(location.hash);
+/** A link that is opened in this tab changes only the end of its address. */
+const followLink = () => hasLink() && location.reload();
 
 const browsers = { Firefox: "Firefox", Edg: "Edge", OPR: "Opera", Chrome: "Chrome", Safari: "Safari" };
 const systems = ["Android", "iPhone", "iPad", "Windows", "Mac", "Linux"];
@@ -99,16 +92,17 @@ function deviceName() {
     return system ? `${browser} on ${system}` : browser;
 }
 
+/** @param {string} title @param {string} text */
+const card = (title, text) => make("section", { class: "card" }, make("h2", {}, title), make("p", {}, text));
+
 /** @param {Door} door */
 function iosAdvice(door) {
-    const card = (/** @type {string} */ title, /** @type {string} */ text) =>
-        make("section", { class: "card" }, make("h2", {}, title), make("p", {}, text));
     if (isIosBrowser) {
         return card(t("Put Roost on your home screen first"), [
             howToInstall,
             t("Then go on there. In this browser you get no notifications, and it may delete your chats after a week "
                 + "without a visit."),
-            linkValues().has("invite") ? t("Copy this page’s address, and choose “I have a link” there.") : "",
+            hasLink() ? t("Copy this page’s address, and choose “I have a link” there.") : "",
         ].join(" "));
     }
     return isIosHomeScreen && door === "login" && card(t("Have you used Roost in Safari?"),
@@ -121,18 +115,18 @@ export class Gate extends HTMLElement {
     #enter;
     #door;
     #known;
-    #invitation = linkValues().get("invite") ?? undefined;
+    /** @type {import("./destination.js").Destination | undefined} */
+    #destination;
     #reset = linkValues().get("reset");
     #ticket = "";
     #hasFixedName = false;
     /** How one gets in here. The defaults hold for an older node, and without a network. */
-    #offer = {
-        mode: "open", passwords: true, label: "", inviter: "", inviterName: "", groups: /** @type {string[]} */ ([]),
-    };
+    #offer = { mode: "open", usersInvite: false, passwords: true, label: "" };
 
     /**
      * @param {Door} door
-     * @param {((account: Account) => Promise<void>) | undefined} enter Without it, a reset logs nobody in.
+     * @param {((account: Account) => Promise<import("../home/home.js").Home | void>) | undefined} enter Without it, a
+     *     reset logs nobody in.
      * @param {Partial<Credentials> & { login?: Promise<import("../../account/sign-on.js").Login>,
      *     isStolen?: boolean }} [known] What is already filled in. Only the person sends it.
      */
@@ -145,7 +139,16 @@ export class Gate extends HTMLElement {
 
     connectedCallback() {
         fill(this, { class: "form" });
+        addEventListener("hashchange", followLink);
         this.#prepare().catch(tellRefused);
+    }
+
+    disconnectedCallback() {
+        removeEventListener("hashchange", followLink);
+    }
+
+    get #invitation() {
+        return this.#destination?.invitation;
     }
 
     async #prepare() {
@@ -159,16 +162,23 @@ export class Gate extends HTMLElement {
                 return this.#show("login");
             }
             [this.#known.name, this.#ticket, this.#hasFixedName] = [name, ticket, fixedName];
+            await this.#readLink();
         } else if (this.#door === "reset") {
             this.#known.name = (await api.post("password-reset", { code: this.#reset })).user;
         } else {
             Object.assign(this.#offer, ...await Promise.all([
                 ...["sign-up", "sso"].map((path) => api.get(path).catch(() => ({}))),
-                this.#invitation && api.post("sign-up/invitation", { code: this.#invitation }),
+                this.#readLink(),
             ]));
         }
         this.#show(this.#mayCreate ? this.#door : "login");
         if (this.#known.isStolen) await this.#chooseWayBack(this.#known.name ?? "");
+    }
+
+    async #readLink() {
+        if (!hasLink()) return;
+        this.#destination = new (await import("./destination.js")).Destination();
+        await this.#destination.check();
     }
 
     /** @param {string} user */
@@ -200,29 +210,28 @@ export class Gate extends HTMLElement {
         return { ...created, ...await this.#logIn("sessions", { name, password: this.#ticket }) };
     }
 
-    /** @param {Account & { groupsNotJoined?: string[] }} account */
+    /** @param {Account & { groupsNotJoined?: string[] }} account @param {string} displayName */
+    async #finishNew(account, displayName) {
+        // The account exists by now, so a name that fails must not lead back to the form.
+        const api = new Api(account.token);
+        const problem = displayName && await api.patch("me", { displayName }).then(() => "", explain);
+        const enter = async () => {
+            const home = await this.#finish(account);
+            if (problem) toast(problem);
+            return home;
+        };
+        await (this.#destination?.arrive(enter, account.groupsNotJoined) ?? enter());
+    }
+
+    /** @param {Account} account */
     async #finish(account) {
-        if (this.#invitation || this.#reset) dropLink();
+        if (linkValues().has("invite") || this.#reset) dropLink();
         if (!this.#enter) {
             const done = { text: t("Open Roost"), click: () => location.reload() };
             const text = t("{user} can log in with it.", { user: account.user });
             return showNotice({ title: t("Password changed"), text, button: done });
         }
-        await this.#enter(account);
-        const groups = list(account.groupsNotJoined ?? []);
-        if (groups) toast(t("Ask an admin to add you to {groups}", { groups }));
-    }
-
-    /** @param {Door} door */
-    #heading(door) {
-        const { title, intro } = texts[door];
-        if (door !== "create" || !this.#invitation) return heading(title, ...intro());
-        const { inviter, inviterName, groups } = this.#offer;
-        // Anybody can choose any display name.
-        const user = inviter && inviter !== inviterName && t("The invitation is from {user}.", { user: `@${inviter}` });
-        return heading(inviterName ? t("{name} invites you", { name: inviterName }) : t("You are invited"),
-            user, user && " ", ...tParts("Make your account at {host}.", { host: host() }), " ",
-            groups.length > 0 && t("You will be in {groups}.", { groups: list(groups.map((name) => `“${name}”`)) }));
+        return this.#enter(account);
     }
 
     /** @param {Door} door */
@@ -234,7 +243,11 @@ export class Gate extends HTMLElement {
     /** @param {Door} door */
     #form(door) {
         const { mode, passwords, label } = this.#offer;
+        const destination = this.#destination;
         const isNew = door !== "login";
+        const creates = door === "create" || door === "name";
+        // The nodes take 128 bytes.
+        const displayName = make("input", { id: "display-name", autocomplete: "name", maxlength: 42, dir: "auto" });
         const text = texts[door];
         const name = make("input", {
             id: "name", autocomplete: "username", autocapitalize: "none", spellcheck: "false", maxlength: 64,
@@ -255,7 +268,8 @@ export class Gate extends HTMLElement {
             const credentials = { name: nameOrText(name.value), password: password.value };
             deed.disabled = true;
             try {
-                await this.#finish(await this.#submit(door, credentials, code.value));
+                const account = await this.#submit(door, credentials, code.value);
+                await (creates ? this.#finishNew(account, displayName.value.trim()) : this.#finish(account));
             } catch (error) {
                 if (endingOf(error)) return tellRefused(error);
                 tell(error);
@@ -269,10 +283,14 @@ export class Gate extends HTMLElement {
         });
         const hasTabs = passwords && this.#mayCreate && ["create", "login"].includes(door);
         const signOn = () => leaveForProvider(this.#invitation).catch(tell);
+        const advice = !this.#mayCreate && card(t("New here?"),
+            destination?.advice(this.#offer) ?? reasonOf(mode === "closed" ? "SIGN_UP_CLOSED" : "INVITATION_NEEDED"));
         return make("form", { submit },
-            logo(), this.#heading(door), groupInvitation(), iosAdvice(door),
+            logo(), (door === "create" && destination?.heading(host())) || heading(text.title, ...text.intro()),
+            destination?.line(creates), destination && advice, iosAdvice(door),
             hasTabs && make("nav", { class: "tabs", "aria-label": t("Account") },
                 this.#tab("create", door), this.#tab("login", door)),
+            passwords && creates && field(t("Your name"), displayName, t("Others see it. You can add it later too.")),
             passwords && field(t("User name"), name, text.name),
             door === "recover" && field(t("Recovery code"), /** @type {any} */ (code)),
             passwords && text.password
@@ -285,8 +303,7 @@ export class Gate extends HTMLElement {
             door === "recover" && button(t("Go to the login"), () => this.#show("login"), "text-btn"),
             ["login", "recover"].includes(door) && button(t("Somebody else has my account"),
                 () => this.#chooseWayBack(nameOrText(name.value)).catch(tell), "text-btn"),
-            !this.#mayCreate && make("section", { class: "card" }, make("h2", {}, t("New here?")),
-                make("p", {}, reasonOf(mode === "closed" ? "SIGN_UP_CLOSED" : "INVITATION_NEEDED"))),
+            !destination && advice,
             (!this.#mayCreate || isIosHomeScreen) && button(t("I have a link"), pasteLink, "text-btn"),
             make("p", { class: "hint honest" }, icon("lock", "s"), make("span", {}, t("Messages are encrypted end to "
                 + "end. The page that does it comes from this server, so you trust the people who run it not to "
