@@ -7,6 +7,7 @@ import "./encryption/messages.test.js";
 import "./encryption/groups.test.js";
 import "./encryption/recovery.test.js";
 import "./encryption/backup-fuzz.test.js";
+import "./files/cleaning.test.js";
 import "./files/files.test.js";
 import "./files/fuzz.test.js";
 import "./files/media.test.js";

@@ -1,198 +1,95 @@
-import { join } from "../encryption/bytes.js";
+import { toHex } from "../encryption/bytes.js";
+import { cleanBoxes } from "./cleaning/box-file.js";
+import { cleanGif } from "./cleaning/gif.js";
+import { cleanJpegXl } from "./cleaning/jpeg-xl.js";
+import { bytesOf } from "./cleaning/letters.js";
+import { cleanMatroska } from "./cleaning/matroska.js";
+import { cleanOgg } from "./cleaning/ogg.js";
+import { cleanJpeg, cleanPng, cleanWebp, pngHead } from "./cleaning/photos.js";
+import { cleanStream, cleanWave } from "./cleaning/sounds.js";
+import { cleanTiff } from "./cleaning/tiff.js";
 
-// Removes from a picture what its camera or an editor has added: position, time, device, comments, thumbnails, and all
-// that follows its end. Only the parts that draw the picture are copied, so its quality stays.
+// Removes from a picture, a video or a sound what its camera or an editor has added: position, time, device, comments,
+// thumbnails, and all that follows its end. Only the parts that draw or play it are copied, so its quality stays.
 
-const exifHead = "Exif\0\0";
-const orientationTag = 0x0112;
-const pngHead = "\x89PNG\r\n\x1a\n";
-const pngChunks = [
-    "IHDR", "PLTE", "IDAT", "IEND", "tRNS", "gAMA", "cHRM", "sRGB", "iCCP", "sBIT", "cICP", "mDCV", "cLLI", "pHYs",
-    "bKGD", "acTL", "fcTL", "fdAT",
-];
-const webpChunks = ["VP8 ", "VP8L", "ALPH", "ANIM", "ANMF", "ICCP"];
-const webpFlags = { exif: 0x08, xmp: 0x04 };
-const markers = { end: 0xd9, scan: 0xda, jfif: 0xe0, exif: 0xe1, colours: 0xe2, adobe: 0xee };
-const cameraEndings = /\.(jpe?g|png|webp|hei[cf]|hif|avif|jxl|tiff?|dng|cr[23]|nef|arw|raf|orf|rw2|mov|mp4|3gp)$/i;
+const cameraEndings = [
+    "jpg jpeg png webp heic heif hif avif jxl tif tiff dng cr2 cr3 crw nef arw raf orf rw2 pef srw",
+    "mov mp4 m4v 3gp webm mkv avi mts m2ts mpg wmv mxf insv lrv",
+].flatMap((line) => line.split(" "));
+/** The third packet of a transport stream begins within these. */
+const headBytes = 400;
 
-/** @param {string} text */
-const bytesOf = (text) => Uint8Array.from(text, (letter) => letter.charCodeAt(0));
+/** @param {(bytes: Uint8Array) => Uint8Array[] | undefined} clean */
+const inMemory = (clean) => async (/** @type {Blob} */ file) => clean(new Uint8Array(await file.arrayBuffer()));
 
-/** @param {Uint8Array} bytes @param {number} at @param {number} length */
-const textAt = (bytes, at, length) => String.fromCharCode(...bytes.subarray(at, at + length));
-
-/** @param {Uint8Array} bytes @param {string} text */
-const holds = (bytes, text, at = 0) => textAt(bytes, at, text.length) === text;
-
-/** @param {Uint8Array} bytes */
-const viewOf = (bytes) => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-
-/** @param {number} value */
-function uint32(value, isLittleEndian = false) {
-    const bytes = new Uint8Array(4);
-    viewOf(bytes).setUint32(0, value, isLittleEndian);
-    return bytes;
+/** @param {...string} heads A question mark stands for any byte. */
+function pattern(...heads) {
+    const hexOf = (/** @type {string} */ letter) => (letter === "?" ? ".." : toHex(bytesOf(letter)));
+    return new RegExp(`^(${heads.map((head) => Array.from(head, hexOf).join("")).join("|")})`);
 }
 
 /**
- * Whether a file is of a kind that cameras write.
+ * The formats that can hold a position, by their first bytes in hex: a name or a type may be wrong.
+ *
+ * @type {[head: RegExp, clean?: (file: Blob) => Promise<BlobPart[] | undefined>][]}
+ */
+const formats = [
+    [/^ffd8ff/, inMemory(cleanJpeg)],
+    [pattern(pngHead), inMemory(cleanPng)],
+    [pattern("RIFF????WEBP"), inMemory(cleanWebp)],
+    [pattern("GIF87a", "GIF89a"), inMemory(cleanGif)],
+    [pattern("\0???ftyp", "\0???moov", "????mdat", "\0???wide", "\0???free", "\0???skip", "\0???pnot"), cleanBoxes],
+    [/^1a45dfa3/, cleanMatroska],
+    [pattern("II*\0", "MM\0*"), cleanTiff],
+    [pattern("\0???JXL "), cleanJpegXl],
+    [pattern("OggS\0"), cleanOgg],
+    [pattern("RIFF????WAVE"), cleanWave],
+    [pattern("ID3?\0", "fLaC"), cleanStream],
+    // A frame of MP3 or AAC.
+    [/^ff(f[0-389ab]|e[23])/, cleanStream],
+    // BigTIFF, raw pictures, JPEG 2000 and Photoshop.
+    [pattern("II+\0", "MM\0+", "IIRO", "IIRS", "IIU\0", "II\x1a\0", "FUJIFILMCCD", "FOVb", "\0MRM")],
+    [pattern("\0???jP  ", "8BPS")],
+    // AVI, Windows Media, Flash, MXF, and the streams of MPEG.
+    [pattern("RIFF????AVI ", "0&\xb2u", "FLV\x01", "\x06\x0e+4", "\0\0\x01\xba")],
+    [/^(47[04].{373}){2}47|^(.{8}47[04].{373}){2}.{8}47/],
+    [pattern("FORM????AIF", "caff\0", "RF64????WAVE", "BW64????WAVE")],
+];
+/** BMP, icons and a bare JPEG XL have no room for a position. */
+const harmless = pattern("BM", "\0\0\x01\0", "\xff\x0a");
+
+/** @param {Blob} file */
+const headOf = async (file) => new Uint8Array(await file.slice(0, headBytes).arrayBuffer());
+
+/** @param {Uint8Array} head */
+const formatOf = (head) => formats.find(([begin]) => begin.test(toHex(head)));
+
+/**
+ * Whether a file is of a kind that cameras or recorders write, by its content or by what it claims.
  *
  * @param {File} file
  */
-export const mayHaveMetadata = ({ type, name }) => /^(image|video)\//.test(type) || cameraEndings.test(name);
+export async function mayHaveMetadata(file) {
+    const head = await headOf(file);
+    const ending = /\.(\w+)$/.exec(file.name)?.[1].toLowerCase() ?? "";
+    const claims = /^(image|video)\//.test(file.type) || cameraEndings.includes(ending);
+    // SVG is a document, and systems take TypeScript for a video.
+    const isText = head.every((byte) => byte >= 9);
+    return !!formatOf(head) || (claims && !isText && !harmless.test(toHex(head)));
+}
 
 /**
- * A JPEG, PNG or WebP with no metadata but its orientation. Undefined for other files, and for damaged ones.
+ * The file with no metadata but its orientation. Undefined for other formats, and for damaged files.
  *
  * @param {File} file
  * @returns {Promise<File | undefined>}
  */
 export async function withoutMetadata(file) {
     try {
-        const clean = cleanerOf(new Uint8Array(await file.slice(0, 12).arrayBuffer()));
-        const parts = clean?.(new Uint8Array(await file.arrayBuffer()));
+        const parts = await formatOf(await headOf(file))?.[1]?.(file);
         return parts && new File(parts, file.name, { type: file.type });
     } catch {
         // A length points beyond the end, or the file cannot be read.
         return undefined;
     }
-}
-
-/** @param {Uint8Array} head */
-function cleanerOf(head) {
-    if (holds(head, "\xff\xd8\xff")) return cleanJpeg;
-    if (holds(head, pngHead)) return cleanPng;
-    return holds(head, "RIFF") && holds(head, "WEBP", 8) ? cleanWebp : undefined;
-}
-
-/** @param {Uint8Array} bytes @param {number} start @param {number} end */
-function part(bytes, start, end) {
-    if (end < start || end > bytes.length) throw new RangeError("the picture is damaged");
-    return bytes.subarray(start, end);
-}
-
-/**
- * Exif data with only the orientation of the given ones. Undefined if the picture is upright.
- *
- * @param {Uint8Array} exif
- */
-function orientationOnly(exif) {
-    const tiff = exif.subarray(holds(exif, exifHead) ? exifHead.length : 0);
-    const [view, isLittleEndian] = [viewOf(tiff), holds(tiff, "II")];
-    const first = tiff.length >= 8 ? view.getUint32(4, isLittleEndian) + 2 : Infinity;
-    const end = first > tiff.length ? 0 : first + 12 * view.getUint16(first - 2, isLittleEndian);
-    for (let at = first; at + 12 <= Math.min(end, tiff.length); at += 12) {
-        // Type 4 is LONG, which some programs write.
-        const isLong = view.getUint16(at + 2, isLittleEndian) === 4;
-        const value = isLong ? view.getUint32(at + 8, isLittleEndian) : view.getUint16(at + 8, isLittleEndian);
-        if (view.getUint16(at, isLittleEndian) !== orientationTag || value < 2 || value > 8) continue;
-        // One directory with one entry: the tag, the type SHORT, the count and the value. No directory follows.
-        const entry = join(uint32((orientationTag << 16) | 3), uint32(1), uint32(value << 16));
-        return join(bytesOf("MM\0*"), uint32(8), Uint8Array.of(0, 1), entry, uint32(0));
-    }
-    return undefined;
-}
-
-/** @param {Uint8Array} bytes @returns {Uint8Array[] | undefined} */
-function cleanJpeg(bytes) {
-    const view = viewOf(bytes);
-    const parts = [bytes.subarray(0, 2)];
-    let hasScan = false;
-    for (let at = 2; at < bytes.length;) {
-        if (bytes[at] !== 0xff) return undefined;
-        // Any number of these bytes may stand before a marker.
-        while (bytes[at + 1] === 0xff) at++;
-        const marker = bytes[at + 1];
-        if (marker === markers.end) return hasScan ? [...parts, bytes.subarray(at, at + 2)] : undefined;
-        hasScan ||= marker === markers.scan;
-        const end = at + 2 + view.getUint16(at + 2);
-        const content = keptOfSegment(marker, part(bytes, at + 4, end));
-        if (content) parts.push(Uint8Array.of(0xff, marker, ...uint32(content.length + 2).subarray(2)), content);
-        at = marker === markers.scan ? endOfScan(bytes, end) : end;
-        if (at > end) parts.push(bytes.subarray(end, at));
-    }
-    return hasScan ? parts : undefined;
-}
-
-/** @param {number} marker @param {Uint8Array} content */
-function keptOfSegment(marker, content) {
-    switch (marker) {
-        // The last two bytes give the size of a thumbnail.
-        case markers.jfif:
-            if (content.length < 14) return false;
-            return holds(content, "JFIF\0") && join(content.subarray(0, 12), Uint8Array.of(0, 0));
-        case markers.exif: {
-            const exif = holds(content, exifHead) && orientationOnly(content);
-            return exif && join(bytesOf(exifHead), exif);
-        }
-        case markers.colours: return holds(content, "ICC_PROFILE\0") && content;
-        // It says how the colours are encoded.
-        case markers.adobe: return holds(content, "Adobe") && content.subarray(0, 12);
-        default: return marker >= 0xc0 && marker < markers.jfif && content;
-    }
-}
-
-/**
- * Inside a scan, 0xff is followed only by 0 or by a restart marker.
- *
- * @param {Uint8Array} bytes
- * @param {number} start
- */
-function endOfScan(bytes, start) {
-    for (let at = bytes.indexOf(0xff, start); at >= 0; at = bytes.indexOf(0xff, at + 1)) {
-        const next = bytes[at + 1] ?? 0;
-        if (next !== 0 && next !== 0xff && (next < 0xd0 || next > 0xd7)) return at;
-    }
-    return bytes.length;
-}
-
-/** @param {Uint8Array} bytes @returns {Uint8Array[] | undefined} */
-function cleanPng(bytes) {
-    const view = viewOf(bytes);
-    const parts = [bytes.subarray(0, pngHead.length)];
-    for (let at = pngHead.length; ;) {
-        const type = textAt(bytes, at + 4, 4);
-        const chunk = part(bytes, at, at + 12 + view.getUint32(at));
-        const exif = type === "eXIf" && orientationOnly(chunk.subarray(8, -4));
-        if (exif) parts.push(uint32(exif.length), bytesOf(type), exif, uint32(crc32(join(bytesOf(type), exif))));
-        if (pngChunks.includes(type)) parts.push(chunk);
-        // A capital marks a chunk without which the picture cannot be drawn.
-        else if (/^[A-Z]/.test(type)) return undefined;
-        if (type === "IEND") return parts;
-        at += chunk.length;
-    }
-}
-
-/** @param {Uint8Array} bytes */
-function crc32(bytes) {
-    let crc = ~0;
-    for (const byte of bytes) {
-        crc ^= byte;
-        for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0);
-    }
-    return ~crc >>> 0;
-}
-
-/** @param {Uint8Array} bytes @returns {Uint8Array[] | undefined} */
-function cleanWebp(bytes) {
-    const view = viewOf(bytes);
-    const parts = [bytesOf("WEBP")];
-    /** @type {Uint8Array | undefined} */
-    let header;
-    for (let at = 12; at < 8 + view.getUint32(4, true);) {
-        const [type, length] = [textAt(bytes, at, 4), view.getUint32(at + 4, true)];
-        const chunk = part(bytes, at, at + 8 + length + (length % 2));
-        const exif = type === "EXIF" && orientationOnly(chunk.subarray(8, 8 + length));
-        if (type === "VP8X") {
-            if (length === 0) return undefined;
-            header = chunk.slice();
-            header[8] &= ~(webpFlags.exif | webpFlags.xmp);
-            parts.push(header);
-        } else if (exif && header) {
-            header[8] |= webpFlags.exif;
-            parts.push(bytesOf(type), uint32(exif.length, true), exif);
-        } else if (webpChunks.includes(type)) parts.push(chunk);
-        at += chunk.length;
-    }
-    return [bytesOf("RIFF"), uint32(parts.reduce((sum, { length }) => sum + length, 0), true), ...parts];
 }

@@ -1,8 +1,9 @@
 import { redraw, withPixels } from "./canvas.js";
+import { codecsOf } from "./codecs.js";
 import { describe, isRarePicture } from "./description.js";
 import { kindOf, unknownType } from "./kinds.js";
 import { mayHaveMetadata, withoutMetadata } from "./metadata.js";
-import { makePreview } from "./preview.js";
+import { lookAtVideo, makePreview } from "./preview.js";
 
 /**
  * An attached file, as it is sent unless the person wants the original.
@@ -13,6 +14,7 @@ import { makePreview } from "./preview.js";
  * @property {"cleaned" | "exposed"} [metadata] Missing for a file that no camera writes.
  * @property {boolean} [isScaled]
  * @property {boolean} [isUnreadable] It claims to be a picture, but this browser cannot show it.
+ * @property {{ codec?: string, isUnplayable: boolean, durationS: number }} [video]
  */
 
 /** A limit for the area, not for a side, keeps panoramas and long screenshots legible. */
@@ -37,8 +39,13 @@ async function convert(original) {
     const kind = kindOf(described);
     const cleaned = await withoutMetadata(original);
     const file = cleaned ?? original;
-    const metadata = cleaned ? "cleaned" : kind !== "sound" && mayHaveMetadata(file) ? "exposed" : undefined;
-    if (kind === "video") return { file, metadata, preview: await makePreview(file) };
+    const metadata = cleaned ? "cleaned" : await mayHaveMetadata(file) ? "exposed" : undefined;
+    if (kind === "video") {
+        const { state, durationS, preview } = await lookAtVideo(file);
+        const codec = (await codecsOf(file))?.pictures;
+        const isUnplayable = state === "unplayable" && codec !== "";
+        return { file, metadata, preview, video: { codec, isUnplayable, durationS } };
+    }
     if (kind !== "photo" && !isRarePicture(described)) return { file, metadata };
     const photo = await withPixels(file, (picture) => scaled({ file, metadata }, picture));
     if (photo) return { ...photo, preview: await makePreview(photo.file) };
@@ -50,8 +57,10 @@ async function convert(original) {
 async function scaled(whole, picture) {
     const { file, metadata } = whole;
     const scale = Math.min(1, Math.sqrt(pixelsMax / (picture.width * picture.height)));
-    const isFit = metadata === "cleaned" && kindOf(describe(file)) === "photo";
-    if ((isFit && scale === 1) || await mayHaveFrames(file)) return whole;
+    const head = new TextDecoder("latin1").decode(await file.slice(0, headBytes).arrayBuffer());
+    // Not every reader's browser shows the formats that consist of boxes.
+    const isFit = metadata === "cleaned" && kindOf(describe(file)) === "photo" && !/^.{4}(ftyp|JXL )/s.test(head);
+    if ((isFit && scale === 1) || mayHaveFrames(head)) return whole;
     const drawn = await redraw(picture, {
         width: picture.width * scale, height: picture.height * scale, quality, keepsAlpha: file.type !== "image/jpeg",
     });
@@ -65,9 +74,6 @@ async function scaled(whole, picture) {
 /**
  * Drawing keeps only the first frame of an animation, and the first page of a TIFF.
  *
- * @param {File} file
+ * @param {string} head
  */
-async function mayHaveFrames(file) {
-    const head = new TextDecoder("latin1").decode(await file.slice(0, headBytes).arrayBuffer());
-    return /^(GIF8|II\*|MM.\*|.PNG.*acTL|RIFF.*ANIM|.{4}ftypavis)/s.test(head);
-}
+const mayHaveFrames = (head) => /^(GIF8|II\*|MM.\*|.PNG.*acTL|RIFF.*ANIM|.{4}ftypavis)/s.test(head);

@@ -3,7 +3,7 @@ import { join, u64 } from "../encryption/bytes.js";
 // Firefox records WebM as a live stream, without a duration and an index. Players cannot seek in that. RFC 9559
 // describes the elements.
 
-const ids = {
+export const ids = {
     head: 0x1a45dfa3, segment: 0x18538067, info: 0x1549a966, scale: 0x2ad7b1, duration: 0x4489, tracks: 0x1654ae6b,
     cluster: 0x1f43b675, time: 0xe7, block: 0xa3, blockGroup: 0xa0,
     cues: 0x1c53bb6b, cue: 0xbb, cueTime: 0xb3, cuePlace: 0xb7, cueTrack: 0xf7, cueCluster: 0xf1,
@@ -22,18 +22,29 @@ function element(id, ...parts) {
 }
 
 /**
+ * The id of an element, and the place of its content.
+ *
+ * @param {Uint8Array} bytes
+ * @param {number} at
+ */
+export function headerAt(bytes, at) {
+    // The leading zeros of an id or a length tell its width.
+    const lengthAt = at + Math.clz32(bytes[at]) - 23;
+    const width = Math.clz32(bytes[lengthAt]) - 23;
+    const start = lengthAt + width;
+    const digits = bytes.subarray(lengthAt, start).map((byte, i) => (i ? byte : byte & (0xff >> width)));
+    const isOpen = digits.every((byte, i) => byte === (i ? 0xff : 0xff >> width));
+    return { id: numberOf(bytes.subarray(at, lengthAt)), start, length: numberOf(digits), isOpen };
+}
+
+/**
  * The elements in their order. It enters those whose length a live stream leaves open.
  *
  * @param {Uint8Array} bytes
  */
 function* elementsOf(bytes) {
     for (let at = 0; at < bytes.length;) {
-        // The leading zeros of an id or a length tell its width.
-        const lengthAt = at + Math.clz32(bytes[at]) - 23;
-        const width = Math.clz32(bytes[lengthAt]) - 23;
-        const id = numberOf(bytes.subarray(at, lengthAt));
-        const start = lengthAt + width;
-        const length = numberOf(bytes.subarray(lengthAt, start).map((byte, i) => (i ? byte : byte & (0xff >> width))));
+        const { id, start, length } = headerAt(bytes, at);
         const end = [ids.segment, ids.info, ids.cluster].includes(id) ? start : start + length;
         yield { id, whole: bytes.subarray(at, end), content: bytes.subarray(start, end) };
         at = end;
@@ -41,30 +52,33 @@ function* elementsOf(bytes) {
 }
 
 /**
- * Adds a duration and an index to a recording of one sound track. One that has an index, or is no such WebM, stays.
+ * Adds a duration and an index to a recording of this browser. One that has an index, or is no such WebM, stays.
  *
  * @param {Uint8Array} bytes
- * @param {number} durationMs
+ * @param {number} [soundMs] The length of a voice. Without it, this is a video that lasts until its last block.
  */
-export function withIndex(bytes, durationMs) {
+export function withIndex(bytes, soundMs) {
     if (numberOf(bytes.subarray(0, 4)) !== ids.head) return bytes;
     const all = [...elementsOf(bytes.slice())];
     const [tracks, scale, cues, block] = [ids.tracks, ids.scale, ids.cues, ids.block]
         .map((wanted) => all.find(({ id }) => id === wanted));
     if (!tracks || !block || cues?.content.length || (scale && numberOf(scale.content) !== nsPerMs)) return bytes;
     const runs = /** @type {{ ms: number, parts: Uint8Array[] }[]} */ ([]);
+    let lastMs = 0;
     for (const { id, whole, content } of all) {
         if (id === ids.time) runs.push({ ms: numberOf(content), parts: [] });
         // Sound can begin at each block. The flags follow the track and the time.
-        if (id === ids.block) content[3] |= keyFrameFlag;
+        if (id === ids.block && soundMs !== undefined) content[3] |= keyFrameFlag;
+        if (id === ids.block) lastMs = (runs.at(-1)?.ms ?? 0) + (((content[1] << 24) >> 16) | content[2]);
         if ([ids.time, ids.block, ids.blockGroup].includes(id)) runs.at(-1)?.parts.push(whole);
     }
     if (!runs.every(({ ms }) => Number.isSafeInteger(ms))) return bytes;
     const duration = new Uint8Array(8);
-    new DataView(duration.buffer).setFloat64(0, durationMs);
+    new DataView(duration.buffer).setFloat64(0, soundMs ?? lastMs);
     const front = join(element(ids.info, element(ids.scale, nsPerMs), element(ids.duration, duration)), tracks.whole);
     const clusters = runs.map(({ parts }) => element(ids.cluster, ...parts));
-    const track = element(ids.cueTrack, block.content[0] & 0x7f);
+    // Firefox makes the pictures the first track, and begins each cluster with a key frame.
+    const track = element(ids.cueTrack, soundMs === undefined ? 1 : block.content[0] & 0x7f);
     /** @param {number} first The place of the first cluster. */
     const index = (first) => {
         let at = first;

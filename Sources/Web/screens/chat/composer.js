@@ -53,7 +53,7 @@ export class Composer {
     });
     #line = make("div", { class: "write" });
     #isRecording = false;
-    #tray = new Tray(() => this.#filesChanged());
+    #tray;
     /** The files of the draft are in the tray. */
     #restored;
     #emoji = emojiPicker((emoji) => {
@@ -75,6 +75,7 @@ export class Composer {
     constructor(home, chat, editLast, onSend) {
         this.#home = home;
         this.#chat = chat;
+        this.#tray = new Tray(home.api, () => this.#filesChanged());
         this.#onEditLast = editLast;
         this.#onSend = onSend;
         this.#field.value = home.chats.get(chat)?.draft ?? "";
@@ -162,6 +163,7 @@ export class Composer {
     }
 
     #filesChanged() {
+        this.#problem.hidden = true;
         this.#set(this.#above?.kind === "reply" ? this.#above : null);
         void this.#restored.then(() => this.#home.draftFiles.keep(this.#chat, this.#tray.files));
     }
@@ -261,6 +263,8 @@ export class Composer {
         const isEdit = this.#above?.kind === "edit";
         if (isEdit ? !text : this.#isEmpty) return;
         if (isLong(text)) return this.#refuse(reasonOf("BODY_TOO_LARGE"));
+        if (!isEdit && this.#tray.obstacle) return this.#refuse(this.#tray.obstacle);
+        const above = this.#above;
         const draft = { to: this.#chat, body: { text }, about: this.#above?.entry.message };
         const attached = isEdit ? [] : this.#tray.files;
         const taken = isEdit ? [] : this.#tray.take();
@@ -277,7 +281,10 @@ export class Composer {
             else await this.#home.send(draft);
         } catch (error) {
             this.#field.value = text + this.#field.value;
-            if (attached.length > 0) this.attach(attached);
+            if (attached.length > 0) {
+                this.#above ??= above;
+                this.attach(attached);
+            }
             this.#draw();
             return this.#refuse(explain(error));
         }

@@ -7,6 +7,7 @@ import { t } from "../../languages/text.js";
 import { matcher } from "../../typing/search.js";
 import { holdOf } from "../details/safety.js";
 import { preview } from "../home/sentences.js";
+import { loadToForward } from "../media/exposure.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {import("../../history/entry.js").Entry} Entry */
@@ -32,7 +33,7 @@ export function forward(home, entry) {
     const save = async () => {
         const chosen = chats.filter(({ box }) => box.checked);
         if (chosen.length === 0) throw new Refusal("NO_CHAT_CHOSEN", "choose a chat");
-        const source = entry.file && await home.client.loadFile(entry.file);
+        const source = entry.file && await loadToForward(home, entry.file);
         for (const { name, box } of chosen) {
             await sendCopy(home, entry, name, source, true);
             // A second attempt must not repeat this one.

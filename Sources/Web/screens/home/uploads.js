@@ -2,6 +2,7 @@ import { icon, make } from "../../elements/make.js";
 import { button, fileLabel } from "../../elements/parts.js";
 import { toHex } from "../../encryption/bytes.js";
 import { describe } from "../../files/description.js";
+import { safeName } from "../../files/file-name.js";
 import { isVisual, kindOf } from "../../files/kinds.js";
 import { copyOf, fileOf, storeFiles } from "../../files/stored-file.js";
 import { abandonUpload, isPassing, uploadFile } from "../../files/upload.js";
@@ -30,6 +31,7 @@ import { explain, size } from "../../wording/words.js";
  */
 
 const retryPauseMs = 15_000;
+const nameLengthMax = 200;
 /** No tab may take up half of an album. */
 const addingLock = "roost: new uploads";
 const store = localStore("uploads");
@@ -190,7 +192,8 @@ export class Uploads {
             },
         });
         const preview = isVisual(described) && await (await import("../../files/preview.js")).makePreview(file);
-        return { ...stored, ...described, name: file.name.slice(0, 200), ...(preview && { preview }) };
+        const name = file.name.length > nameLengthMax ? safeName(file.name) : file.name;
+        return { ...stored, ...described, name, ...(preview && { preview }) };
     }
 
     /**

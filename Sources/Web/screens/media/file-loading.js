@@ -24,7 +24,13 @@ const pausesMaxMs = 300_000;
 const loaded = new Map();
 
 /** The file is whole, but the browser can neither show nor play it. */
-export class Unreadable extends Error {}
+export class Unreadable extends Error {
+    /** @param {string} [codec] Of a video. */
+    constructor(codec) {
+        super();
+        this.codec = codec;
+    }
+}
 
 /** @param {NamedFile} file */
 export const nameOf = (file) => safeName(file.name || fileName(file));
@@ -37,6 +43,10 @@ export const previewBlob = (preview) => new Blob([preview], { type: "image/jpeg"
 
 /** @param {unknown} error */
 export function explainFile(error) {
+    if (error instanceof Unreadable && error.codec) {
+        const { codec } = error;
+        return t("This browser cannot show this video ({codec}). Save it, and try another app.", { codec });
+    }
     if (error instanceof Unreadable) return t("This browser cannot open this file. Save it, and try another app.");
     return error instanceof Refused ? t("This is not the file that its message describes.") : explain(error);
 }

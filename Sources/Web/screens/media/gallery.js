@@ -5,6 +5,7 @@ import { t } from "../../languages/text.js";
 import { clock, dayName } from "../../wording/words.js";
 import { loadPicture, nameOf, previewBlob, save, showProblem } from "./file-loading.js";
 import { playFile } from "./playback.js";
+import { Zoom } from "./zoom.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {import("../../history/entry.js").Entry} Entry */
@@ -58,6 +59,7 @@ class Reel {
 class Gallery {
     #title = make("h2", { id: "photo-title", tabindex: -1, autofocus: true, "aria-live": "polite" });
     #frame = make("div", { class: "frame" });
+    #zoom = new Zoom(this.#frame);
     #problem = make("p", { role: "alert" });
     #caption = make("p", { dir: "auto", tabindex: 0 });
     #earlier = tool("back", t("Previous"), { class: "earlier", flip: true, click: () => this.#step(1) });
@@ -85,8 +87,8 @@ class Gallery {
         };
         const click = () => save(home, this.#shown.file).catch((error) => this.#fail(error));
         this.#dialog = open({ class: "viewer", "aria-labelledby": "photo-title", close },
-            make("div", { class: "bar" }, this.#title, tool("download", t("Save"), { click }), this.#more,
-                tool("close", t("Close"), { click: () => this.#dialog.close() })),
+            make("div", { class: "bar" }, this.#title, this.#zoom.button, tool("download", t("Save"), { click }),
+                this.#more, tool("close", t("Close"), { click: () => this.#dialog.close() })),
             make("div", { class: "stage" }, this.#frame, this.#earlier, this.#later, this.#problem), this.#caption);
         home.addEventListener("entries", changed);
         this.#listen();
@@ -94,14 +96,17 @@ class Gallery {
 
     #listen() {
         const toLeft = getComputedStyle(this.#dialog).direction === "rtl" ? -1 : 1;
-        this.#dialog.addEventListener("keydown", ({ key, target, altKey }) => {
-            if (target instanceof HTMLVideoElement || altKey) return;
+        this.#dialog.addEventListener("keydown", ({ key, target, altKey, ctrlKey, metaKey }) => {
+            if (target instanceof HTMLVideoElement || altKey || ctrlKey || metaKey) return;
+            this.#zoom.press(key);
+            if (this.#zoom.isOn) return;
             if (key === "ArrowLeft" || key === "ArrowRight") this.#step(key === "ArrowLeft" ? toLeft : -toLeft);
         });
         let start = /** @type {Touch | undefined} */ (undefined);
         this.#frame.addEventListener("touchstart", ({ touches }) => {
             const isLow = touches[0].clientY > this.#frame.getBoundingClientRect().bottom - controlsPx;
-            start = touches.length === 1 && !isLow && (visualViewport?.scale ?? 1) <= 1 ? touches[0] : undefined;
+            const isZoomed = this.#zoom.isOn || (visualViewport?.scale ?? 1) > 1;
+            start = touches.length === 1 && !isLow && !isZoomed ? touches[0] : undefined;
         }, { passive: true });
         this.#frame.addEventListener("touchend", ({ changedTouches: [end] }) => {
             const [x, y] = start ? [end.clientX - start.clientX, end.clientY - start.clientY] : [0, 0];
@@ -142,13 +147,14 @@ class Gallery {
             this.#frame.replaceChildren(player);
             void playFile(home, file, { player, signal, fail });
         } else {
-            const image = make("img", { alt: name, src: poster });
+            const image = make("img", { alt: name, src: poster, draggable: "false" });
             this.#frame.replaceChildren(image);
             loadPicture(home, file, { isWanted: () => !signal.aborted, tell: fail }).then((blob) => {
                 if (!signal.aborted) this.#problem.replaceChildren();
                 showBlob(image, blob);
             }, fail);
         }
+        this.#zoom.reset();
         this.#drawAround();
         this.#reel.reach(key - 1).then(() => this.#drawAround(), fail);
     }

@@ -1,6 +1,7 @@
 import { Refusal } from "../../api/api.js";
 import { Refused } from "../../encryption/refused.js";
 import { keptFile } from "../../files/file-cache.js";
+import { readRange } from "../../files/ranges.js";
 import { openStream } from "../../files/stream.js";
 import { loadFile, Unreadable } from "./file-loading.js";
 
@@ -43,20 +44,35 @@ export async function playFile(home, file, playback) {
         else fail(error);
     };
     const streamed = { player, signal: stream.signal, fail: giveUp };
-    playAddress(openStream(home.api, file, streamed), streamed);
+    const slice = (/** @type {number} */ start, /** @type {number} */ end) =>
+        ({ arrayBuffer: async () => (await readRange(home.api, file, { start, end }, signal)).slice().buffer });
+    playAddress(openStream(home.api, file, streamed), { size: file.size, slice }, streamed);
 }
 
 /** @param {Blob} blob @param {Playback} playback */
 export function playBlob(blob, playback) {
     if (playback.signal.aborted) return;
     const address = URL.createObjectURL(blob);
-    playAddress(address, playback);
+    playAddress(address, blob, playback);
     playback.signal.addEventListener("abort", () => URL.revokeObjectURL(address));
 }
 
-/** @param {string} address @param {Playback} playback */
-function playAddress(address, { player, signal, fail }) {
-    player.addEventListener("error", () => fail(new Unreadable()), { signal });
+/**
+ * @param {string} address
+ * @param {import("../../files/cleaning/blanked.js").Readable} content
+ * @param {Playback} playback
+ */
+function playAddress(address, content, { player, signal, fail }) {
+    const isVideo = player instanceof HTMLVideoElement;
+    const check = async () => {
+        const codecs = isVideo ? await import("../../files/codecs.js").catch(() => undefined) : undefined;
+        const codec = (await codecs?.codecsOf(content))?.pictures;
+        // A file with only sound needs no picture.
+        if (!signal.aborted && (player.error || codec !== "")) fail(new Unreadable(codec));
+    };
+    player.addEventListener("error", check, { signal });
+    // A browser that lacks the codec of the pictures plays the sound, and reports nothing.
+    player.addEventListener("loadeddata", () => isVideo && player.videoWidth === 0 && check(), { signal });
     signal.addEventListener("abort", () => {
         player.removeAttribute("src");
         player.load();

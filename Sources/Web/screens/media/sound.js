@@ -23,6 +23,8 @@ import { bars, drawWave, timeText } from "./wave.js";
 
 const speeds = [1, 1.5, 2];
 const steps = 100;
+/** Where each sound was left, or where the person has put its slider, from 0 to 1. */
+const places = /** @type {Map<unknown, number>} */ (new Map());
 const player = make("audio");
 let current = /** @type {{ row: SoundRow, end: AbortController } | undefined} */ (undefined);
 
@@ -36,6 +38,7 @@ document.addEventListener("play", ({ target }) => target === player || player.pa
 
 function stop() {
     const ended = current;
+    ended?.row.keepPlace();
     current = undefined;
     ended?.end.abort();
     ended?.row.draw();
@@ -47,8 +50,6 @@ class SoundRow {
     #time = make("span", { class: "soft num" });
     #speed = button([], () => this.#changeSpeed(), "speed num");
     #problem = make("span", { class: "small problem", role: "alert" });
-    /** Where the person has put the slider before the sound was loaded, from 0 to 1. */
-    #startPart = 0;
     #saver;
     #sound;
 
@@ -70,6 +71,15 @@ class SoundRow {
 
     get #isLoaded() {
         return current?.row === this && player.readyState > 0;
+    }
+
+    get #startPart() {
+        return places.get(this.#sound.key) ?? 0;
+    }
+
+    keepPlace() {
+        if (player.ended) places.delete(this.#sound.key);
+        else if (this.#isLoaded && this.#lengthS) places.set(this.#sound.key, player.currentTime / this.#lengthS);
     }
 
     /** Not every recording states its length. */
@@ -116,14 +126,15 @@ class SoundRow {
         this.#problem.replaceChildren();
         // Safari lets a player begin later only if it was used during the tap.
         player.load();
-        player.addEventListener("loadedmetadata", () => this.#startPart && this.#seek(this.#startPart), { signal });
+        const goOn = () => this.#startPart && begun.row.#seek(this.#startPart);
+        player.addEventListener("loadedmetadata", goOn, { signal });
         this.#sound.play({ player, signal, fail: (error) => begun.row.#fail(error) });
         this.draw();
     }
 
     /** @param {number} part */
     #seek(part) {
-        this.#startPart = this.#isLoaded ? 0 : part;
+        places.set(this.#sound.key, part);
         if (this.#isLoaded) player.currentTime = part * this.#lengthS;
         this.draw();
     }

@@ -1,0 +1,144 @@
+import { codecsOf } from "./codecs.js";
+import { withVideo } from "./video.js";
+import { withIndex } from "./webm.js";
+
+// Makes a video smaller by playing it into a recorder. So that takes as long as the video.
+
+/** Chromium, Firefox and WebKit play both. An older Safari records only the second. */
+const types = ["video/webm", "video/mp4"];
+const soundRate = 96_000;
+/** In bits per second. With fewer than the least, the picture is not worth sending. */
+const rates = { least: 200_000, forLarge: 900_000, most: 1_500_000 };
+const sides = { small: 640, large: 1280 };
+const framesPerSecond = 30;
+/** An encoder may exceed its rate. */
+const roomUsed = 0.8;
+const savedBytesMin = 2_000_000;
+/** The last sound is still on its way to the recorder when the player ends. */
+const tailMs = 300;
+
+/** @typedef {{ rate: number, bytes: number, durationS: number, type: string }} Plan */
+
+/**
+ * Undefined if this browser cannot make the video much smaller, or not small enough.
+ *
+ * @param {number} size
+ * @param {number} durationS
+ * @param {number} bytesMax
+ * @returns {Plan | undefined}
+ */
+export function planSmaller(size, durationS, bytesMax) {
+    const type = types.find((type) => globalThis.MediaRecorder?.isTypeSupported(type));
+    const rate = Math.floor(Math.min(rates.most, (8 * roomUsed * bytesMax) / durationS - soundRate));
+    const bytes = ((rate + soundRate) * durationS) / 8;
+    const isWorthIt = size > bytesMax || (bytes < size * 0.7 && size - bytes > savedBytesMin);
+    return type && rate >= rates.least && isWorthIt ? { rate, bytes, durationS, type } : undefined;
+}
+
+/** The sound of a player as a track. None of it reaches the speaker. */
+class SoundTap {
+    isHeard = false;
+    #context = new AudioContext();
+    #analyser = new AnalyserNode(this.#context, { fftSize: 8192 });
+    #samples = new Float32Array(this.#analyser.fftSize);
+
+    /** @param {HTMLVideoElement} video */
+    async open(video) {
+        const end = this.#context.createMediaStreamDestination();
+        const source = this.#context.createMediaElementSource(video);
+        source.connect(end);
+        source.connect(this.#analyser);
+        video.muted = false;
+        await this.#context.resume();
+        return end.stream.getAudioTracks()[0];
+    }
+
+    listen() {
+        this.#analyser.getFloatTimeDomainData(this.#samples);
+        this.isHeard ||= this.#samples.some((sample) => sample !== 0);
+    }
+
+    close() {
+        return this.#context.close();
+    }
+}
+
+/**
+ * @param {HTMLVideoElement} video
+ * @param {Plan} plan
+ * @param {{ tap?: SoundTap, signal: AbortSignal, progress: (part: number) => void }} options
+ */
+async function record(video, { rate, type }, { tap, signal, progress }) {
+    const scale = Math.min(1, sides[rate < rates.forLarge ? "small" : "large"] / Math.max(video.width, video.height));
+    // Encoders want even sides.
+    const [width, height] = [video.width, video.height].map((side) => 2 * Math.ceil((side * scale) / 2));
+    const canvas = Object.assign(document.createElement("canvas"), { width, height });
+    const context = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d", { alpha: false }));
+    const stream = canvas.captureStream();
+    if (tap) stream.addTrack(await tap.open(video));
+    signal.throwIfAborted();
+    const options = {
+        mimeType: type, videoBitsPerSecond: rate, audioBitsPerSecond: soundRate, videoKeyFrameIntervalDuration: 3000,
+    };
+    const recorder = new MediaRecorder(stream, options);
+    const parts = /** @type {Blob[]} */ ([]);
+    recorder.ondataavailable = ({ data }) => parts.push(data);
+    const done = new AbortController();
+    const timer = setInterval(() => {
+        context.drawImage(video, 0, 0, width, height);
+        tap?.listen();
+        progress(video.currentTime / video.duration);
+    }, 1000 / framesPerSecond);
+    try {
+        await new Promise((resolve, reject) => {
+            // A hidden tab draws no frames.
+            const follow = () => {
+                if (video.ended) return;
+                recorder[document.hidden ? "pause" : "resume"]();
+                if (document.hidden) video.pause();
+                else video.play().catch((error) => error.name === "AbortError" || reject(error));
+            };
+            document.addEventListener("visibilitychange", follow, { signal: done.signal });
+            signal.addEventListener("abort", reject, { signal: done.signal });
+            video.onerror = reject;
+            video.onended = () => setTimeout(() => recorder.stop(), tailMs);
+            recorder.onerror = reject;
+            recorder.onstop = () => (video.ended ? resolve(undefined) : reject());
+            // What plays before the encoders have begun would be lost.
+            recorder.onstart = follow;
+            recorder.start();
+        });
+    } finally {
+        done.abort();
+        clearInterval(timer);
+        for (const track of stream.getTracks()) track.stop();
+    }
+    return new Uint8Array(await new Blob(parts).arrayBuffer());
+}
+
+/**
+ * Call it during a tap, or the browser may not play. Rejects unless the result is smaller, and as long as the original.
+ *
+ * @param {File} file
+ * @param {Plan} plan
+ * @param {{ signal: AbortSignal, progress: (part: number) => void }} options
+ * @returns {Promise<{ file: File, isSilent: boolean }>} Silent although the original has a track for sound.
+ */
+export async function makeSmaller(file, plan, options) {
+    const tap = new SoundTap();
+    try {
+        const hasSound = (await codecsOf(file))?.hasSound ?? true;
+        const bytes = await withVideo(file, 0, (video, state) => {
+            if (state !== "shown") throw new Error("the video does not play");
+            return record(video, plan, { ...options, tap: hasSound ? tap : undefined });
+        });
+        const name = file.name.replace(/(\.\w+)?$/, `.${plan.type.split("/")[1]}`);
+        const smaller = new File([withIndex(bytes)], name, { type: plan.type });
+        const lengthS = await withVideo(smaller, 0, async ({ duration }, state) => (state === "shown" ? duration : 0));
+        const isWhole = Number.isFinite(lengthS) && lengthS >= plan.durationS - tailMs / 1000;
+        if (!isWhole || smaller.size >= file.size) throw new Error("the recording is cut off, or not smaller");
+        return { file: smaller, isSilent: hasSound && !tap.isHeard };
+    } finally {
+        void tap.close();
+    }
+}

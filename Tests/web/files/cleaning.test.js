@@ -1,0 +1,126 @@
+import { codecsOf } from "../../../Sources/Web/files/codecs.js";
+import { mayHaveMetadata, withoutMetadata } from "../../../Sources/Web/files/metadata.js";
+import { holds, same, test } from "../suite.js";
+import { bytesOf, variantsOf } from "../variants.js";
+
+// Files in which "secret" stands for metadata, and "media" for pictures and sound.
+
+/** @param {number} value */
+const u32 = (value) => String.fromCharCode(...[24, 16, 8, 0].map((shift) => (value >> shift) & 255));
+/** @param {number} value */
+const le32 = (value) => [...u32(value)].reverse().join("");
+/** @param {string} type @param {...string} parts */
+const box = (type, ...parts) => u32(8 + parts.join("").length) + type + parts.join("");
+/** @param {string} id @param {...string} parts */
+const element = (id, ...parts) => id + String.fromCharCode(0x80 + parts.join("").length) + parts.join("");
+/** @param {string} type @param {string} content */
+const chunk = (type, content) => type + le32(content.length) + content;
+
+/** @param {string} handler @param {string} coding @param {number} place Of its one sample, which has six bytes. */
+function track(handler, coding, place) {
+    const table = box("stbl", box("stsd", u32(0), u32(1), box(coding)), box("stsc", ...[0, 1, 1, 1, 1].map(u32)),
+        box("stsz", ...[0, 0, 1, 6].map(u32)), box("stco", ...[0, 1, place].map(u32)));
+    return box("trak", box("mdia", box("hdlr", u32(0), u32(0), handler, "secret"), box("minf", table)));
+}
+
+/** @param {string} second The handler of the track whose sample is secret. */
+const movie = (second, more = "") => [
+    box("ftyp", "3gp4"), box("mdat", "media!secret"), box("uuid", "secret"),
+    box("moov", track("vide", "hvc1", 20), track(second, "gpmd", 26), box("udta", box("loci", "secret"))), more,
+].join("");
+
+/** @param {string} type Of its track. */
+const matroska = (type) => element("\x1aE\xdf\xa3") + element("\x18S\x80g",
+    element("\x16T\xaek", element("\xae", element("\x83", type), element("\x86", "V_VP9"), element("Sn", "secret"))),
+    element("\x1fC\xb6u", element("\xa3", "media")), element("\x12T\xc3g", "secret"));
+
+/** @param {number} tag That of the entry which points at the secret. */
+function tiff(tag) {
+    const entries = [[262, 1], [273, 8], [279, 6], [tag, 14]]
+        .map(([tag, value]) => u32((tag << 16) | 4) + u32(1) + u32(value));
+    return `MM\0*${u32(20)}media!secret\0\x04${entries.join("")}${u32(0)}`;
+}
+
+/** @param {string} flags @param {string} content Of one segment. */
+const page = (flags, content) => `OggS\0${flags}${"\0".repeat(20)}\x01${String.fromCharCode(content.length)}${content}`;
+const id3 = "ID3\x04\0\0\0\0\0\x06secret";
+const ape = `secretAPETAGEX${[2000, 38, 1, 0, 0, 0].map(le32).join("")}`;
+
+const cleanable = {
+    movie: movie("meta"),
+    matroska: matroska("\x01"),
+    tiff: tiff(34_853),
+    gif: "GIF89a1234\0\0\0!\xfe\x06secret\0,12345678\0\x02\x05media\0;secret",
+    jpegXl: box("JXL ", "\r\n\x87\n") + box("Exif", "secret") + box("jxlc", "media") + box("brob", "secret"),
+    mp3: `${id3}${id3}\0\0\xff\xfbmedia${ape}${"TAGsecret".padEnd(128)}`,
+    flac: `${id3}fLaC${u32(34)}${"i".repeat(34)}\x86\0\0\x06secretmedia`,
+    wave: chunk("RIFF", `WAVE${chunk("fmt ", "12")}${chunk("data", "media!")}${chunk("guan", "secret")}`),
+    ogg: page("\x02", "OpusHead") + page("\0", "OpusTags".padEnd(255, "secret")) + page("\x01", "secret")
+        + page("\0", "media"),
+};
+
+/** @param {Uint8Array} bytes */
+async function cleaned(bytes) {
+    const file = await withoutMetadata(new File([bytes], "file"));
+    return file && new Uint8Array(await file.arrayBuffer());
+}
+
+test("each kind of file loses its metadata and keeps its media, whatever its name", async () => {
+    for (const [name, content] of Object.entries(cleanable)) {
+        const text = String.fromCharCode(...await cleaned(bytesOf(content)) ?? []);
+        same([text.includes("secret"), text.includes("media")], [false, true], name);
+    }
+});
+
+test("a fuzzed video or sound does not grow, and a second cleaning finds nothing", async () => {
+    for (const [name, content] of Object.entries(cleanable)) {
+        for (const bytes of variantsOf(content, 150)) {
+            const once = await cleaned(bytes);
+            if (!once) continue;
+            holds(once.length <= bytes.length + 1, `${name} ${bytes} does not grow`);
+            same(await cleaned(once) ?? once, once, `${name} ${bytes}`);
+        }
+    }
+});
+
+test("a file that may keep a position never counts as cleaned, and is known by its content", async () => {
+    const contents = {
+        subtitles: movie("sbtl"), fragments: movie("meta", box("moof")), cut: movie("meta").slice(0, -3),
+        matroskaSubtitles: matroska("\x11"), dng: tiff(50_706), rawWithBoxes: movie("meta").replace("3gp4", "crx "),
+        avi: chunk("RIFF", "AVI secret"), camcorder: "\0\0\0\0G\x40".padEnd(192, "s").repeat(3),
+        unfinishedWave: chunk("RIFF", `WAVE${chunk("data", "")}${"\0".repeat(16)}`),
+    };
+    for (const [name, content] of Object.entries(contents)) {
+        const bytes = bytesOf(content);
+        same([await cleaned(bytes), await mayHaveMetadata(new File([bytes], "file"))], [undefined, true], name);
+    }
+});
+
+test("a file without room for a position gets no warning", async () => {
+    for (const [content, name, type] of [
+        ["let a: number;\n", "a.ts", "video/mp2t"], ["<svg/>", "a.svg", "image/svg+xml"], ["", "a.jpg", ""],
+        ["\xff\x0a\0", "a.jxl", "image/jxl"], ["BM\0", "a.bmp", "image/bmp"], ["\xff\xfea\0", "a.txt", ""],
+    ]) same(await mayHaveMetadata(new File([bytesOf(content)], name, { type })), false, name);
+});
+
+test("of a long video, the cleaning reads little more than the index", async () => {
+    const video = new File([bytesOf(movie("meta") + u32(8_000_008)), "mdat", new Uint8Array(8_000_000)], "long.mp4");
+    const { arrayBuffer } = Blob.prototype;
+    let read = 0;
+    Blob.prototype.arrayBuffer = function () {
+        read += this.size;
+        return arrayBuffer.call(this);
+    };
+    try {
+        same((await withoutMetadata(video))?.size, video.size);
+    } finally {
+        Blob.prototype.arrayBuffer = arrayBuffer;
+    }
+    holds(read > 0 && read < 200_000, `${read} bytes are few`);
+});
+
+test("the index of a video names its codec, and whether it has sound", async () => {
+    const files = [movie("soun"), matroska("\x01"), "Only words"].map((content) => new Blob([bytesOf(content)]));
+    same(await Promise.all(files.map(codecsOf)),
+        [{ pictures: "HEVC", hasSound: true }, { pictures: "VP9", hasSound: false }, undefined]);
+});
