@@ -1,6 +1,7 @@
 """Videos of any size without a video encoder: a lossy WebP is a key frame of VP8."""
 
 import io
+import pathlib
 import random
 import struct
 
@@ -40,3 +41,12 @@ def write(path, size):
     segment = element("18538067", head(places[-1]), *clusters, index)
     path.write_bytes(element("1a45dfa3", element("4282", b"webm")) + segment)
     return seconds
+
+
+def padded(folder, name, size):
+    """Writes an MP4 or QuickTime sample with empty room at its end, and returns its path."""
+    path, content = folder / name, (pathlib.Path(__file__).parent / "samples" / name).read_bytes()
+    with path.open("wb") as file:
+        file.write(content + struct.pack(">I4s", size - len(content), b"free"))
+        file.truncate(size)
+    return path

@@ -1,5 +1,7 @@
 """A tour of every screen, for the test of accessibility and for the screenshots."""
 
+from . import films
+
 # The key in a slot has 32 bytes. With another one, the message cannot be read.
 WRONG_KEY = "(bytes) => bytes.length === 32 ? new Uint8Array(32) : bytes"
 # The headless shell has denied notifications from the start, so the page would not offer them.
@@ -71,6 +73,10 @@ def chats(world, mira, jonas, ada):
     mira.attach({"name": "Gutter plan.pdf", "mimeType": "application/pdf", "buffer": bytes(212_000)})
     yield "attach", mira
     mira.push("Remove eggs.jpg")
+    mira.attach(films.padded(world.folder, "upright.mp4", 5_000_000))
+    mira.see(".shrinker")
+    yield "attach-video", mira
+    mira.push("Remove upright.mp4")
     mira.tell(jonas, "نلتقي غدًا في المحطة إذن")
     mira.click(".photo button")
     mira.see(".viewer img")

@@ -2,10 +2,10 @@
 
 import base64
 import io
-import struct
 import wave
 
-from . import photos, playing
+from . import films, photos, playing
+from .films import padded
 from .photos import Image
 from .review import review
 from .world import HERE, PHONE, same
@@ -35,15 +35,6 @@ def send(sender, reader, path):
     sender.attach(path)
     sender.tell(reader, f"This was {path.name}")
     return photos.newest_file(reader)
-
-
-def padded(folder, name, size):
-    """A sample with empty room at its end."""
-    path, content = folder / name, (SAMPLES / name).read_bytes()
-    with path.open("wb") as file:
-        file.write(content + struct.pack(">I4s", size - len(content), b"free"))
-        file.truncate(size)
-    return path
 
 
 def test_videos_sounds_and_rare_pictures_lose_their_position(world):
@@ -84,8 +75,8 @@ def test_what_cannot_be_cleaned_leaves_only_by_choice(world):
     mira.see(".above", "Show me")
     mira.see(".tray", "hens.avi")
     same(mira.page.input_value("#write"), "Our hens")
-    mira.page.fill("#write", "")
-    review(mira, "exposed", lambda tab: (tab.see(WARNING, "hens.avi"), tab.say(""), tab.see("dialog")))
+    mira.push("Remove hens.avi")
+    review(mira, "exposed", lambda tab: (tab.attach(AVI), tab.say(""), tab.see("dialog")))
     mira.click("dialog button", "Send the original")
     jonas.see(".file", "hens.avi")
     same(photos.newest_file(jonas), AVI["buffer"])
@@ -126,8 +117,9 @@ def test_a_forwarded_file_does_not_pass_its_position_on(world):
 def test_a_missing_codec_is_named_to_both(world):
     mira, jonas = world.pair(has_worker=True)
     mira.wait_for_worker()
-    # The larger one plays in parts.
-    for path in SAMPLES / "hevc.mov", padded(world.folder, "hevc.mov", 5_000_000).rename(world.folder / "long.mov"):
+    # It plays in parts.
+    long = padded(world.folder, "hevc.mov", 5_000_000).rename(world.folder / "long.mov")
+    for path in SAMPLES / "hevc.mov", long:
         jonas.attach(path)
         jonas.see(WARNING, f"cannot play {path.name} (HEVC)")
         jonas.see_no(".shrinker")
@@ -143,7 +135,7 @@ def test_a_missing_codec_is_named_to_both(world):
 def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     mira, jonas = world.pair()
     mira.attach(padded(world.folder, "upright.mp4", 110 << 20))
-    mira.see(WARNING, "upright.mp4 has 115 MB. This server takes files of up to 103 MB.")
+    mira.see(WARNING, "upright.mp4 is 115 MB. This server takes files of up to 103 MB.")
     mira.say("")
     mira.see(".composer [role=alert]", "too large")
     review(mira, "large-video", lambda tab: tab.see(".shrinker"))
@@ -155,7 +147,7 @@ def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     mira.see(".composer [role=alert]", "Wait until")
     review(mira, "shrinking")
     mira.push("Stop")
-    mira.see(".shrinker", "115 MB now")
+    mira.see(".shrinker", "Now 115 MB")
     mira.push("Make smaller")
     mira.page.evaluate("isHidden = false, document.dispatchEvent(new Event('visibilitychange'))")
     mira.see(".tray [alt='upright.webm']")
@@ -172,18 +164,20 @@ def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
 
 def test_a_recording_that_is_cut_off_or_silent_is_told(world):
     mira, _ = world.pair()
-    mira.attach(padded(world.folder, "upright.mp4", 5_000_000))
+    films.write(world.folder / "noise.webm", 12_000_000)
+    mira.attach(world.folder / "noise.webm")
     mira.page.evaluate("""() => {
         const { play } = HTMLMediaElement.prototype;
         HTMLMediaElement.prototype.play = function () {
             HTMLMediaElement.prototype.play = play;
-            this.dispatchEvent(new Event("error"));
-            return Promise.resolve();
+            this.addEventListener("playing", () => this.currentTime = this.duration, { once: true });
+            return this.play();
         };
     }""")
     mira.push("Make smaller")
     mira.see(".shrinker", "could not make it smaller")
-    mira.see(".tray [alt='upright.mp4']")
+    mira.push("Remove noise.webm")
+    mira.attach(padded(world.folder, "upright.mp4", 5_000_000))
     # As in a browser that lacks the codec of the sound.
     mira.page.evaluate("""() => {
         AudioContext.prototype.createMediaElementSource = function () {

@@ -104,3 +104,17 @@ def test_a_video_plays_before_it_has_loaded(world, people):
         # WebKit reads ahead as fast as it can, so its figure depends on the machine.
         assert begun < VIDEO_BYTES / (1 if viewer.name == "webkit" else 10) and jumped < VIDEO_BYTES, figures
         print(f"✓ {figures}", flush=True)
+
+
+def test_each_engine_plays_a_video_that_another_has_made_smaller(world, people):
+    for sender in people[:2]:
+        sender.attach(films.padded(world.folder, "upright.mp4", 5_000_000).rename(world.folder / f"{sender.name}.mp4"))
+        sender.click(".shrinker button")
+        sender.see(f".tray [alt='{sender.name}.webm']")
+        sender.until("document.querySelector('.composer .hint[role=status]').hidden")
+        sender.say("")
+        for viewer in people:
+            viewer.click(f".tile[aria-label*='{sender.name}.webm']")
+            viewer.until(f"{playing.VIDEO}?.ended && {playing.VIDEO}.videoHeight === 160")
+            viewer.press("Escape")
+            print(f"✓ {viewer.name} plays what {sender.name} has made smaller", flush=True)

@@ -44,7 +44,8 @@ export class Shrinker {
         this.#progress.hidden = !this.#running;
         this.#button.textContent = this.#running ? t("Stop") : t("Make smaller");
         this.#note.textContent = this.#running ? t("This takes as long as the video. Stay in this chat.")
-            : t("{size} now, about {smaller} then", { size: size(this.#file.size), smaller: size(this.#plan.bytes) });
+            : t("Now {size}, afterwards about {smaller}",
+                { size: size(this.#file.size), smaller: size(this.#plan.bytes) });
     }
 
     async #run() {

@@ -174,7 +174,7 @@ export class Tray {
         const [name, bytes] = [safeName(attached.file.name), this.#sizeOf(attached)];
         const { codec = "", isUnplayable = false } = attached.prepared?.video ?? {};
         return [
-            bytes > this.#bytesMax && t("{name} has {size}. This server takes files of up to {limit}.",
+            bytes > this.#bytesMax && t("{name} is {size}. This server takes files of up to {limit}.",
                 { name, size: size(bytes), limit: size(this.#bytesMax) }),
             (isUnplayable || rareCodecs.includes(codec)) && t("Some browsers cannot play {name}. Readers can save it.",
                 { name: codec ? `${name} (${codec})` : name }),
