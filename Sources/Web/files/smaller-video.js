@@ -1,6 +1,6 @@
 import { codecsOf } from "./codecs.js";
 import { withVideo } from "./video.js";
-import { withIndex } from "./webm.js";
+import { markOpaque, withIndex } from "./webm.js";
 
 // Makes a video smaller by playing it into a recorder. So that takes as long as the video.
 
@@ -10,14 +10,23 @@ const soundRate = 96_000;
 /** In bits per second. With fewer than the least, the picture is not worth sending. */
 const rates = { least: 200_000, forLarge: 900_000, most: 1_500_000 };
 const sides = { small: 640, large: 1280 };
-const framesPerSecond = 30;
+const framesPerSecond = { least: 12, most: 30 };
 /** An encoder may exceed its rate. */
 const roomUsed = 0.8;
 const savedBytesMin = 2_000_000;
 /** The last sound is still on its way to the recorder when the player ends. */
 const tailMs = 300;
+/** A recording that exceeds its original by more has pauses. */
+const surplusSMax = 1.5;
 
 /** @typedef {{ rate: number, bytes: number, durationS: number, type: string }} Plan */
+
+/**
+ * @typedef {object} Smaller
+ * @property {File} file
+ * @property {boolean} isSilent Although the original has a track for sound.
+ * @property {boolean} isJerky The device did not keep up.
+ */
 
 /**
  * Undefined if this browser cannot make the video much smaller, or not small enough.
@@ -88,7 +97,7 @@ async function record(video, { rate, type }, { tap, signal, progress }) {
         context.drawImage(video, 0, 0, width, height);
         tap?.listen();
         progress(video.currentTime / video.duration);
-    }, 1000 / framesPerSecond);
+    }, 1000 / framesPerSecond.most);
     try {
         await new Promise((resolve, reject) => {
             // A hidden tab draws no frames.
@@ -122,7 +131,7 @@ async function record(video, { rate, type }, { tap, signal, progress }) {
  * @param {File} file
  * @param {Plan} plan
  * @param {{ signal: AbortSignal, progress: (part: number) => void }} options
- * @returns {Promise<{ file: File, isSilent: boolean }>} Silent although the original has a track for sound.
+ * @returns {Promise<Smaller>}
  */
 export async function makeSmaller(file, plan, options) {
     const tap = new SoundTap();
@@ -133,11 +142,13 @@ export async function makeSmaller(file, plan, options) {
             return record(video, plan, { ...options, tap: hasSound ? tap : undefined });
         });
         const name = file.name.replace(/(\.\w+)?$/, `.${plan.type.split("/")[1]}`);
+        const frames = markOpaque(bytes) ?? Infinity;
         const smaller = new File([withIndex(bytes)], name, { type: plan.type });
         const lengthS = await withVideo(smaller, 0, async ({ duration }, state) => (state === "shown" ? duration : 0));
         const isWhole = Number.isFinite(lengthS) && lengthS >= plan.durationS - tailMs / 1000;
         if (!isWhole || smaller.size >= file.size) throw new Error("the recording is cut off, or not smaller");
-        return { file: smaller, isSilent: hasSound && !tap.isHeard };
+        const isJerky = frames < plan.durationS * framesPerSecond.least || lengthS > plan.durationS + surplusSMax;
+        return { file: smaller, isSilent: hasSound && !tap.isHeard, isJerky };
     } finally {
         void tap.close();
     }

@@ -5,6 +5,7 @@ import { join, u64 } from "../encryption/bytes.js";
 
 export const ids = {
     head: 0x1a45dfa3, segment: 0x18538067, info: 0x1549a966, scale: 0x2ad7b1, duration: 0x4489, tracks: 0x1654ae6b,
+    track: 0xae, trackNumber: 0xd7, video: 0xe0, alphaMode: 0x53c0, groupedBlock: 0xa1,
     cluster: 0x1f43b675, time: 0xe7, block: 0xa3, blockGroup: 0xa0,
     cues: 0x1c53bb6b, cue: 0xbb, cueTime: 0xb3, cuePlace: 0xb7, cueTrack: 0xf7, cueCluster: 0xf1,
 };
@@ -41,11 +42,13 @@ export function headerAt(bytes, at) {
  * The elements in their order. It enters those whose length a live stream leaves open.
  *
  * @param {Uint8Array} bytes
+ * @param {number[]} [more] It enters these too.
  */
-function* elementsOf(bytes) {
+function* elementsOf(bytes, more = []) {
+    const entered = [ids.segment, ids.info, ids.cluster, ...more];
     for (let at = 0; at < bytes.length;) {
         const { id, start, length } = headerAt(bytes, at);
-        const end = [ids.segment, ids.info, ids.cluster].includes(id) ? start : start + length;
+        const end = entered.includes(id) ? start : start + length;
         yield { id, whole: bytes.subarray(at, end), content: bytes.subarray(start, end) };
         at = end;
     }
@@ -89,4 +92,22 @@ export function withIndex(bytes, soundMs) {
         }));
     };
     return join(all[0].whole, element(ids.segment, front, index(front.length + index(0).length), ...clusters));
+}
+
+/**
+ * Marks a recorded video as opaque, in place: Chromium claims transparency, which WebKit does not play.
+ *
+ * @param {Uint8Array} bytes
+ * @returns {number | undefined} How many frames it has, if it is a WebM.
+ */
+export function markOpaque(bytes) {
+    if (numberOf(bytes.subarray(0, 4)) !== ids.head) return undefined;
+    let [track, pictures, frames] = [0, 0, 0];
+    for (const { id, content } of elementsOf(bytes, [ids.tracks, ids.track, ids.video, ids.blockGroup])) {
+        if (id === ids.trackNumber) track = numberOf(content);
+        if (id === ids.video) pictures = track;
+        if (id === ids.alphaMode) content.fill(0);
+        if ([ids.block, ids.groupedBlock].includes(id) && (content[0] & 0x7f) === pictures) frames++;
+    }
+    return frames;
 }

@@ -151,7 +151,7 @@ def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     mira.push("Make smaller")
     mira.page.evaluate("isHidden = false, document.dispatchEvent(new Event('visibilitychange'))")
     mira.see(".tray [alt='upright.webm']")
-    mira.see_no(WARNING)
+    mira.see_no(WARNING, "silent")
     mira.say("")
     jonas.push("Play the video upright.webm")
     jonas.until(f"{playing.VIDEO}?.ended")
@@ -162,7 +162,7 @@ def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     assert hear(jonas, photos.newest_file(jonas))[1] > 1.9, "sound is missing"
 
 
-def test_a_recording_that_is_cut_off_or_silent_is_told(world):
+def test_a_recording_that_is_cut_off_silent_or_jerky_is_told(world):
     mira, _ = world.pair()
     films.write(world.folder / "noise.webm", 12_000_000)
     mira.attach(world.folder / "noise.webm")
@@ -178,8 +178,10 @@ def test_a_recording_that_is_cut_off_or_silent_is_told(world):
     mira.see(".shrinker", "could not make it smaller")
     mira.push("Remove noise.webm")
     mira.attach(padded(world.folder, "upright.mp4", 5_000_000))
-    # As in a browser that lacks the codec of the sound.
+    # As on a slow device whose browser lacks the codec of the sound.
     mira.page.evaluate("""() => {
+        const repeat = setInterval;
+        window.setInterval = (act, ms) => repeat(act, Math.max(ms, 300));
         AudioContext.prototype.createMediaElementSource = function () {
             const silence = new ConstantSourceNode(this, { offset: 0 });
             silence.start();
@@ -188,6 +190,7 @@ def test_a_recording_that_is_cut_off_or_silent_is_told(world):
     }""")
     mira.push("Make smaller")
     mira.see(WARNING, "upright.webm is silent")
+    mira.see(WARNING, "upright.webm stutters")
 
 
 def test_the_gallery_zooms(world):

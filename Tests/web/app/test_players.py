@@ -1,5 +1,6 @@
 """Chromium, Firefox and WebKit play each other's voice messages, and a video of 80 MB before it has loaded."""
 
+import base64
 import os
 import unittest.mock
 
@@ -16,6 +17,14 @@ pytestmark = [pytest.mark.long, pytest.mark.alone, pytest.mark.needs(
     "xvfb")]
 
 VIDEO_BYTES = 80_000_000
+# A box of the length 0 reaches to the end of its file.
+ATTACH_PADDED = r"""([text, name]) => {
+    const chosen = new DataTransfer();
+    const parts = [Uint8Array.fromBase64(text), "\0\0\0\0free", new Uint8Array(5e6)];
+    chosen.items.add(new File(parts, name, { type: "video/mp4" }));
+    Object.assign(document.querySelector(".composer [type=file]"), { files: chosen.files })
+        .dispatchEvent(new Event("change"));
+}"""
 
 
 class MixedWorld(WebKitWorld):
@@ -108,10 +117,11 @@ def test_a_video_plays_before_it_has_loaded(world, people):
 
 def test_each_engine_plays_a_video_that_another_has_made_smaller(world, people):
     for sender in people[:2]:
-        sender.attach(films.padded(world.folder, "upright.mp4", 5_000_000).rename(world.folder / f"{sender.name}.mp4"))
+        content = base64.b64encode((HERE / "samples/upright.mp4").read_bytes()).decode()
+        sender.page.evaluate(ATTACH_PADDED, [content, f"{sender.name}.mp4"])
         sender.click(".shrinker button")
         sender.see(f".tray [alt='{sender.name}.webm']")
-        sender.until("document.querySelector('.composer .hint[role=status]').hidden")
+        sender.see_no(".composer [role=status]", "silent")
         sender.say("")
         for viewer in people:
             viewer.click(f".tile[aria-label*='{sender.name}.webm']")

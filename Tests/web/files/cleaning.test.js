@@ -1,5 +1,7 @@
 import { codecsOf } from "../../../Sources/Web/files/codecs.js";
 import { mayHaveMetadata, withoutMetadata } from "../../../Sources/Web/files/metadata.js";
+import { planSmaller } from "../../../Sources/Web/files/smaller-video.js";
+import { markOpaque } from "../../../Sources/Web/files/webm.js";
 import { holds, same, test } from "../suite.js";
 import { bytesOf, variantsOf } from "../variants.js";
 
@@ -123,4 +125,22 @@ test("the index of a video names its codec, and whether it has sound", async () 
     const files = [movie("soun"), matroska("\x01"), "Only words"].map((content) => new Blob([bytesOf(content)]));
     same(await Promise.all(files.map(codecsOf)),
         [{ pictures: "HEVC", hasSound: true }, { pictures: "VP9", hasSound: false }, undefined]);
+});
+
+test("a recorded video is marked as opaque, and only its pictures count as frames", () => {
+    const recorded = (/** @type {string} */ alpha) => bytesOf(element("\x1aE\xdf\xa3") + element("\x18S\x80g",
+        element("\x16T\xaek", element("\xae", element("\xd7", "\x01")),
+            element("\xae", element("\xd7", "\x02"), element("\xe0", element("S\xc0", alpha)))),
+        element("\x1fC\xb6u", ...["\x81", "\x82", "\x81"].map((number) => element("\xa3", number)))));
+    const bytes = recorded("\x01");
+    same([markOpaque(bytes), bytes], [1, recorded("\0")]);
+});
+
+test("a smaller video is offered only if it saves much, and fits", () => {
+    const { MediaRecorder } = globalThis;
+    Object.assign(globalThis, { MediaRecorder: { isTypeSupported: () => true } });
+    const plans = [[115e6, 48], [10e6, 48], [2e9, 1200], [2e9, 7200], [115e6, Infinity], [115e6, NaN]]
+        .map(([size, durationS]) => planSmaller(size, durationS, 100e6));
+    Object.assign(globalThis, { MediaRecorder });
+    same(plans.map((plan) => Math.round((plan?.bytes ?? 0) / 1e6)), [10, 0, 80, 0, 0, 0]);
 });

@@ -5,10 +5,10 @@ import { textAt } from "./letters.js";
 // Cleans WebM and MKV (RFC 9559). Tags, titles, dates, chapters and attachments become empty room.
 
 const more = {
-    seeks: 0x114d9b74, track: 0xae, trackType: 0x83, trackName: 0x536e, codec: 0x86, checksum: 0xbf, room: 0xec,
+    seeks: 0x114d9b74, trackType: 0x83, trackName: 0x536e, codec: 0x86, checksum: 0xbf, room: 0xec,
     muxer: 0x4d80, writer: 0x5741,
 };
-const entered = [ids.segment, ids.info, ids.tracks, more.track];
+const entered = [ids.segment, ids.info, ids.tracks, ids.track];
 const kept = [
     ids.head, more.seeks, ids.scale, ids.duration, more.muxer, more.writer, ids.cluster, ids.time, ids.block,
     ids.blockGroup, ids.cues,
@@ -40,10 +40,10 @@ export async function* elementsIn(file) {
         const { id, start, length, isOpen } = headerAt(await file.read(at, headerBytesMax), 0);
         const isEntered = entered.includes(id) || (id === ids.cluster && isOpen);
         const end = at + start + (isEntered ? 0 : length);
-        need(start <= headerBytesMax && end <= file.size && !(isOpen && id === more.track));
+        need(start <= headerBytesMax && end <= file.size && !(isOpen && id === ids.track));
         const codec = id === more.codec ? textAt(await file.read(at + start, length), 0, codecBytesMax) : "";
         yield { id, at, end, codec, isEntered, isInTrack: at < trackEnd };
-        if (id === more.track) trackEnd = end + length;
+        if (id === ids.track) trackEnd = end + length;
         at = end;
     }
 }

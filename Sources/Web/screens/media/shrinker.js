@@ -19,7 +19,7 @@ export class Shrinker {
     /**
      * @param {File} file
      * @param {import("../../files/smaller-video.js").Plan} plan
-     * @param {(smaller: { file: File, isSilent: boolean }) => void} onDone
+     * @param {(smaller: import("../../files/smaller-video.js").Smaller) => void} onDone
      */
     constructor(file, plan, onDone) {
         this.#file = file;

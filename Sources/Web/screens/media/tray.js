@@ -18,6 +18,7 @@ import { drawRecording } from "./sound.js";
  * @property {Prepared} [prepared]
  * @property {import("./shrinker.js").Shrinker} [shrinker]
  * @property {boolean} [isSilent] It was made smaller, and no sound came out of the original.
+ * @property {boolean} [isJerky]
  */
 
 /** A browser that plays one of these says little about the readers' browsers. */
@@ -179,6 +180,7 @@ export class Tray {
             (isUnplayable || rareCodecs.includes(codec)) && t("Some browsers cannot play {name}. Readers can save it.",
                 { name: codec ? `${name} (${codec})` : name }),
             attached.isSilent && t("{name} is silent. If the original has sound, attach that again.", { name }),
+            attached.isJerky && t("{name} stutters, because this device was too slow.", { name }),
         ];
     }
 }
