@@ -3,6 +3,7 @@ import { uploadFile } from "../../files/upload.js";
 import { t, tCount } from "../../languages/text.js";
 import { preview } from "../home/sentences.js";
 import { newAlbum } from "../media/albums.js";
+import { loadToForward } from "../media/exposure.js";
 import { chooseChats } from "./chat-choice.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
@@ -54,7 +55,7 @@ class Copies {
     /** @param {AbortSignal} signal No message leaves before the server has all files, or after this has aborted. */
     async send(signal) {
         for (const entry of this.#entries.slice(this.#drafts.length)) {
-            const draft = await draftOf(this.#home, entry, this.#to);
+            const draft = await draftOf(this.#home, entry, this.#to, (file) => loadToForward(this.#home, file));
             this.#drafts.push({ ...draft, forwarded: true, album: this.#albumOf(entry) });
             signal.throwIfAborted();
         }
@@ -75,10 +76,11 @@ class Copies {
  * @param {Home} home
  * @param {Entry} entry
  * @param {string} to
+ * @param {(file: import("../../history/body.js").NamedFile) => Promise<Blob>} [load]
  * @returns {Promise<Draft>}
  */
-export async function draftOf(home, { text, file }, to) {
-    const source = file && await home.client.loadFile(file);
+export async function draftOf(home, { text, file }, to, load = home.client.loadFile) {
+    const source = file && await load(file);
     const copy = source && await uploadFile(home.api, source, { lifetimeS: home.chats.get(to)?.lifetimeS });
     return { to, body: { text, file: copy && { ...file, ...copy } }, source };
 }
