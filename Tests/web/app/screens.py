@@ -118,7 +118,7 @@ def chats(world, mira, jonas, ada):
         mira.see(result)
         yield name, mira
     mira.wait_for_worker()
-    mira.page.evaluate("fetch('/share', { method: 'POST', body: new URLSearchParams({ text: 'Seed swap on Friday' }) })")
+    mira.page.evaluate("fetch('/share', { method: 'POST', body: new URLSearchParams({ text: 'Seed swap' }) })")
     mira.go("share")
     mira.see(".targets")
     yield "share-to", mira
