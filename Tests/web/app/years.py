@@ -5,6 +5,7 @@ from .world import PASSWORD, same, until
 # Sending so many messages would take hours. A photo's name is the hash of its bytes.
 FILL = """const { messages, photos, bytes, chats, start } = value;
 const { uploadFile } = await import("/files/upload.js");
+const { patiently } = await import("/files/patience.js");
 const { toBase64, toHex } = await import("/encryption/bytes.js");
 const random = (length) => {
     const out = new Uint8Array(length);
@@ -21,7 +22,7 @@ for (let i = start; i < start + messages; i++) {
     if (Math.floor((i - start + 1) * photos / messages) > Math.floor((i - start) * photos / messages)) {
         const content = random(bytes);
         const name = toHex(new Uint8Array(await crypto.subtle.digest("SHA-256", content)));
-        const file = await uploadFile(home.api, new Blob([content]));
+        const file = await patiently(() => uploadFile(home.api, new Blob([content])));
         Object.assign(entry, { text: "", file: { ...file, name, preview: random(10_000) } });
     }
     entries.push(entry);
