@@ -46,6 +46,7 @@ extension ClusterProcessTests {
                 let copy = cluster.directory.appending(path: "copy.jpg")
                 let bob = try await ChatProcess("bob", to: "alice", of: cluster)
                 var alice = try await ChatProcess("alice", to: "bob", of: cluster)
+                try await bob.keepNoCopies()
                 try alice.enter("/group hens bob\n/pause\n/send \(try file("wrong.jpg", 9, in: cluster).url.path)")
                 try await alice.enter("/cancel\n/send \(photo.url.path)\nwait for it", until: "✓✓ read hens< wait")
                 try await alice.quit()
@@ -88,6 +89,7 @@ extension ClusterProcessTests {
                 let saved = try folder("saved", in: cluster)
                 let bob = try await ChatProcess("bob", to: "alice", of: cluster)
                 let alice = try await ChatProcess("alice", to: "bob", of: cluster)
+                for chat in [alice, bob] { try await chat.keepNoCopies() }
                 try alice.enter("/send \(photo.url.path)")
                 try await bob.prints("alice> [1] photo.jpg")
                 try await deleteFile(in: cluster)
@@ -134,6 +136,7 @@ extension ClusterProcessTests {
                 let saved = try folder("saved", in: cluster)
                 var bob = try await ChatProcess("bob", to: "alice", of: cluster)
                 var alice = try await ChatProcess("alice", to: "bob", of: cluster)
+                for chat in [alice, bob] { try await chat.keepNoCopies() }
                 try alice.enter("/send \(photo.url.path)")
                 try await bob.prints("alice> [1] photo.jpg")
                 try await alice.quit()

@@ -146,6 +146,7 @@ extension ClusterProcessTests {
                 }
                 try heic.write(to: scripts.file("photo.heic"))
                 let robot = try await ChatProcess("robot", to: "bob", of: cluster)
+                try await robot.keepNoCopies()
                 try await robot.enter("/send \(cluster.directory.path)/my\\ chat.jpg", until: "✓ bob<")
                 // Bob's request makes the robot clean the photo a second time.
                 let node = try await resources(of: "robot", in: cluster)

@@ -42,6 +42,7 @@ public actor RoostClient {
     var files = FileState()
     var backupSchedule = BackupSchedule()
     var readerCheck = ReaderCheck()
+    let moderating: Lane = Lane(movesFiles: false)
     /// The safety numbers that the app has got, by user.
     var shownNumbers: [UserName: SafetyNumber] = [:]
     var questions: TrustQuestions = TrustQuestions()
@@ -93,6 +94,7 @@ public actor RoostClient {
             try DeletedReaders(step.history).doubtUnchecked()
         }
         removeUnusedCopies()
+        try FileKeeper.sweep(self)
         if login.credentials != nil { connect() }
     }
 

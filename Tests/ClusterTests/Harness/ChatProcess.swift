@@ -29,6 +29,9 @@ struct ChatProcess {
         try await prints("* connected to")
     }
 
+    /// From now on, this device needs the nodes or a sender for each file.
+    func keepNoCopies() async throws { try await enter("/storage 0", until: "copies on this device") }
+
     /// Enters a line.
     func enter(_ line: String) throws {
         try input.fileHandleForWriting.write(contentsOf: Data("\(line)\n".utf8))

@@ -21,6 +21,11 @@ def make_file(service, name="plan.bin"):
     return path, hashlib.sha256(path.read_bytes()).hexdigest()
 
 
+def keep_nothing(*terminals):
+    for terminal in terminals:
+        terminal.enter("/storage 0")
+
+
 def uploads(service, device):
     [(stored,)] = service.execute(device, "SELECT json FROM setting WHERE name = 'files'")
     return json.loads(stored)["outgoing"]
@@ -48,6 +53,7 @@ def test_a_message_with_one_tick_goes_again_with_its_file(service):
 @pytest.mark.parametrize("is_removed_first", [False, True])
 def test_both_are_told_when_no_device_can_send_the_file(service, chat, is_removed_first):
     ada, bob, laptop = meet(service)
+    keep_nothing(ada, bob)
     to, seen_as = "ada", "bob"
     if chat == "group":
         bob.enter("/group hens ada", "/link", "Hello")
@@ -86,6 +92,7 @@ def test_a_page_is_told_as_the_reader_and_as_the_author(service):
     mira.write("bob", "Hello")
     bob.has("mira", "Hello")
     bob.write("mira", "Hello")
+    keep_nothing(bob)
     save(service)
     path, _ = make_file(service)
     laptop.to("mira", f"/send {path}")
@@ -137,6 +144,7 @@ def test_a_page_sends_a_file_with_one_tick_again(service):
 def test_the_sample_of_the_settings_is_followed(service):
     sample = json.loads((build.ROOT / "Tests/released/records/missed-files").read_text())["settings"]
     ada, bob, laptop = meet(service)
+    keep_nothing(ada, bob)
     save(service)
     laptop.to("ada", f"/send {make_file(service)[0]}")
     numbers = ada.has("bob", "plan.bin")[1:], bob.has("ada", "plan.bin", "✓✓")[1:]

@@ -131,6 +131,7 @@ extension RoostClient {
         eventLog.dropContent()
         updateState()
         try Failure.converting { try store?.scrub() }
+        try Failure.converting { try FileKeeper.sweep(self) }
     }
 
     /// The nodes no longer accept this device. They must not be able to delete its history that way.

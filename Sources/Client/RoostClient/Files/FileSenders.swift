@@ -4,7 +4,7 @@ import RoostDevice
 import RoostEncryption
 import RoostFiles
 
-/// Only the device that has sent a file uploads it again. When it is gone, the reader and the author are told.
+/// Only the device that has sent a file must answer a request. When it is gone, the reader and the author are told.
 enum FileSenders {
     /// The nodes show a prekey only for a device that is linked and logged in.
     private struct Keys: Decodable {
@@ -69,6 +69,8 @@ enum FileSenders {
             return message.isOwn && (members?.contains(reader) ?? (message.conversation == reader.text))
         }
         let messages: [RoostClient.Message] = try step.history.messages(withFile: id)
+        // Then the reader's request brings it back.
+        if FileKeeper.shelf(of: client).has(id) { return }
         guard !messages.contains(where: { $0.author == reader.text }), let message = messages.first(where: isReader),
             let file = try step.history.file(of: message.id), try step.history.noteMiss(of: message.id)
         else { return }

@@ -15,6 +15,10 @@ struct FileState {
     var retrying: Task<Void, Never>?
     /// Asks whether the devices that were asked for files can still answer.
     var watching: Task<Void, Never>?
+    let keeper: FileKeeper = FileKeeper()
+    let supplying: Lane = Lane()
+    /// Takes the history of another device.
+    let taking: Lane = Lane()
     /// The latest transfers that have ended, for callers who begin to wait only afterwards.
     private var ended: [Transfer] = []
     /// How often a transfer has waited for the repair of its file.
@@ -49,5 +53,6 @@ struct FileState {
     /// Each task removes itself when it has stopped.
     func stopTasks() {
         for transfer in running.values { transfer.task.cancel() }
+        for lane in [keeper.lane, supplying, taking] { lane.stop() }
     }
 }

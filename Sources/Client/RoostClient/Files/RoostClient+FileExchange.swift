@@ -6,27 +6,6 @@ import RoostFiles
 
 /// Stores the file exchange, and carries out its actions in the same transaction.
 extension RoostClient {
-    /// A file request or a file answer has arrived.
-    func filesReceived(_ content: Content, from sender: UserName, in step: Step) throws {
-        switch content {
-        case .fileRequest(let id):
-            // Only the device that has sent the file can upload it again. The user's other devices stay silent.
-            let messages = try step.history.messages(withFile: id).filter(\.isFromThisDevice)
-            guard let first = messages.first else { return }
-            let upload = try uploadToRepeat(of: first.id, in: step.history)
-            let lifetime = try step.history.lifetime(of: id)
-            for message in messages {
-                let request = FileRequest(
-                    by: sender.text, for: id, of: message.id, upload: upload, lifetimeSeconds: lifetime)
-                try exchangeFiles(in: step) { $0.requested(request, sentBy: message.author, to: message.conversation) }
-            }
-        case .fileAnswer(let id, let isThere):
-            try exchangeFiles(in: step) { $0.answered(id, by: sender.text, isThere: isThere) }
-            if !isThere { try FileSenders.tell(missed: id, by: sender, of: self, in: step) }
-        default: break
-        }
-    }
-
     /// These messages are deleted or have disappeared.
     func filesRemoved(_ messages: [Message.ID], in step: Step) throws {
         guard !messages.isEmpty else { return }
@@ -75,6 +54,7 @@ extension RoostClient {
                 report(Transfer(file, .sent(message.id)), in: step)
             case .request(let wanted):
                 try post(.fileRequest(wanted.file.id), to: Self.address(wanted.author), in: step)
+                try FileWishes.askOwnDevices(for: [wanted.file.id], of: self, in: step)
                 report(Transfer(wanted), in: step)
                 step.afterCommit { FileSenders.watch(for: self) }
             case .answer(let id, let reader, let isThere):
@@ -86,6 +66,7 @@ extension RoostClient {
             case .findReaders(let message): step.afterCommit { _ = Task { try await self.findReaders(of: message) } }
             case .tell(let notice):
                 try keep(notice, in: step.history)
+                if let file = notice.missedFile { try FileWishes.askAround(for: file, of: self, in: step) }
                 report(Transfer(notice), in: step)
             }
         }
@@ -140,14 +121,24 @@ extension RoostClient.Transfer {
         switch notice {
         case .saved(let file, let path): self.init(file, .saved(URL(fileURLWithPath: path)))
         case .notSaved(let file, let failure):
-            self.init(file, .failed(reason: "\(failure)"))
+            self.init(file, .failed(reason: "\(failure)" + (failure == .gone ? FileWishes.hope : "")))
             if case .damaged = failure, !failure.isWrongCopy { return }
             canBeRepeated = failure != .gone
-        case .lost(let file): self.init(file, .failed(reason: "\(file.author) no longer has it"))
+        case .lost(let file): self.init(file, .failed(reason: "\(file.author) no longer has it\(FileWishes.hope)"))
         case .notSent(let file, let failure):
             self.init(file, file.isPostponed ? .delayed(reason: "\(failure)") : .failed(reason: "\(failure)"))
         case .sendingAgain(let file): self.init(file, .requested(by: file.to))
         case .sentAgain(let file, let message): self.init(file, .sent(message))
+        }
+    }
+}
+
+extension FileExchange.Notice {
+    /// The file that neither the nodes nor its sender have given.
+    fileprivate var missedFile: SharedFile? {
+        switch self {
+        case .lost(let wanted), .notSaved(let wanted, .gone): wanted.file
+        default: nil
         }
     }
 }

@@ -28,9 +28,9 @@ extension RoostClient {
 
     /// Whether a file can be sent with `removingMetadata`.
     ///
-    /// JPEG, PNG, WebP, HEIC, AVIF, MP4 and MOV keep only their pictures, sound, colours and orientation. Other kinds
-    /// of files stay as they are. The answer is false for a damaged picture, for JPEG XL, TIFF and raw pictures, and
-    /// for a video with subtitles or fragments.
+    /// JPEG, PNG, WebP, GIF, HEIC, AVIF, MP4, M4A, MOV, WebM, MKV and WAV keep only their pictures, sound, colours and
+    /// orientation. Other kinds of files stay as they are. The answer is false for a damaged picture, for the other
+    /// formats of cameras, for a video with subtitles or fragments, and for a PDF that holds a photo with a position.
     public static func canRemoveMetadata(of url: URL) throws(Failure) -> Bool {
         do {
             return try FileCopy.canRemoveMetadata(of: url.absoluteURL.path)
@@ -45,14 +45,24 @@ extension RoostClient {
     public func sendVoice(
         at url: URL, to conversation: String, milliseconds: UInt32? = nil, waveform: [UInt8] = []
     ) throws(Failure) -> Transfer {
+        try sendVoice(
+            at: url, to: conversation, milliseconds: milliseconds, waveform: waveform, removingMetadata: false)
+    }
+
+    /// Sends a recording, and can leave out the place and the time: see ``canRemoveMetadata(of:)``.
+    @discardableResult
+    public func sendVoice(
+        at url: URL, to conversation: String, milliseconds: UInt32? = nil, waveform: [UInt8] = [],
+        removingMetadata: Bool
+    ) throws(Failure) -> Transfer {
         let voice = milliseconds.map { SharedFile.Voice(milliseconds: $0, waveform: waveform) }
-        return try enqueue(url, as: .voiceMessage(voice), to: conversation, removingMetadata: false)
+        return try enqueue(url, as: .voiceMessage(voice), to: conversation, removingMetadata: removingMetadata)
     }
 
     /// Loads, checks and decrypts the file of a message. Returns at once, also without a network.
     ///
-    /// The destination is an existing folder, or the path of a new file. Nothing is overwritten. If the nodes no longer
-    /// have the file, the client asks its sender.
+    /// The destination is an existing folder, or the path of a new file. Nothing is overwritten. If neither this
+    /// device nor the nodes have the file, the client asks its sender and other devices.
     @discardableResult
     public func saveFile(of id: Message.ID, to destination: URL) throws(Failure) -> Transfer {
         let path = destination.absoluteURL.path

@@ -9,6 +9,9 @@ extension RoostClient {
         files.isActive = true
         backgroundStep { try exchangeFiles(in: $0) { $0.connected() } }
         FileSenders.watch(for: self)
+        FileKeeper.scan(self)
+        FileSupplier.wake(self)
+        HistoryIntake.wake(self)
     }
 
     func filesStopped() {
@@ -35,13 +38,16 @@ extension RoostClient {
 
     func startTransfers() {
         startReleasing()
-        guard files.isActive, !files.isPaused else { return }
+        guard state != .loggedOut, !files.isPaused else { return }
         do {
             let exchange = try read { try $0.fileExchange() }
-            for file in exchange.dueUploads(running: files.runningUploads) {
+            for file in exchange.dueUploads(running: files.runningUploads) where files.isActive {
                 start(Transfer(file)) { try await $0.upload(file) }
             }
-            for file in exchange.wanted where files.mayDownload && !file.isWaitingForSender {
+            for file in exchange.wanted where files.mayDownload {
+                guard files.isActive && !file.isWaitingForSender || FileKeeper.shelf(of: self).has(file.file.id) else {
+                    continue
+                }
                 if files.running[.download(file.message)] == nil { start(Transfer(file)) { try await $0.load(file) } }
             }
         } catch {
@@ -77,6 +83,7 @@ extension RoostClient {
             try Task.checkCancellation()
             try await transfers.send(
                 upload, days: file.days, changed: { await self.keep($0, of: file) }, progress: meter(Transfer(file)))
+            try await FileKeeper.keep(sent: upload, as: file, of: self)
         } catch let error as TransferFailure {
             if files.continues(.upload(file.number), after: error) { throw error }
             failure = error.naming(file.path)
@@ -104,7 +111,7 @@ extension RoostClient {
         let path = file.copy == nil ? file.path : copyPath(of: file)
         guard let upload = file.upload else { return try await transfers.prepare(file, at: path) }
         guard file.repeatedMessage != nil else { return upload.at(path) }
-        return try await findBytes(of: upload, for: file, with: transfers)
+        return try await FileSources.find(upload, for: file, of: self)
     }
 
     private func keep(_ upload: FileUpload, of file: OutgoingFile) {
@@ -114,9 +121,13 @@ extension RoostClient {
     private func load(_ wanted: WantedFile) async throws {
         let transfers = try transfers()
         let result: Result<String, TransferFailure>
-        do {
-            result = .success(
-                try await transfers.load(wanted.file, to: wanted.place, progress: meter(Transfer(wanted))))
+        do throws(TransferFailure) {
+            if let path = try await FileKeeper.shelf(of: self).save(wanted.file, to: wanted.place) {
+                result = .success(path)
+            } else {
+                result = .success(
+                    try await transfers.load(wanted.file, to: wanted.place, progress: meter(Transfer(wanted))))
+            }
         } catch {
             if files.continues(.download(wanted.message), after: error) { throw error }
             result = .failure(error)

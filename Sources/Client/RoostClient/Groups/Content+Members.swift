@@ -6,6 +6,7 @@ extension Content {
         switch self {
         case .reaction(_, let text): Reaction.isVote(text) || Reaction.isOneEmoji(text.unicodeScalars.map(\.value))
         case .deletion, .answer, .groupKeys, .resend, .resent, .secondTurn, .fileRequest, .fileAnswer: true
+        case .wantedFiles, .suppliedFiles: true
         default: false
         }
     }

@@ -15,4 +15,6 @@ struct GroupAnswer: Decodable {
     /// `nil` if the answer has no settings.
     let description: String?
     let writers: Writers?
+
+    var admins: Set<String> { Set(members.filter(\.admin).map(\.user)) }
 }

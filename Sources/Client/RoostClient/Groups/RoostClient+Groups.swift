@@ -185,6 +185,7 @@ extension RoostClient {
         let address = try RoostClient.groupAddress(answer.group)
         try step { step in
             try step.history.setTitle(answer.name, of: address.text)
+            try AdminDeletions(step.history).note(admins: answer.admins, of: address.text)
             if answer.description != nil { try WriterRule(step.history).set(answer.writers, of: address.text) }
         }
         // The server must not hide a reader, least of all from a person who is asked to trust the list.

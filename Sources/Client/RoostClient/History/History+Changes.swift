@@ -10,7 +10,9 @@ extension History {
     private static let earlyChangeLifetime: Int64 = 14 * 24 * 3600 * 1000
 
     func receive(change: Content, of target: MessageID, _ arrival: Arrival) throws {
-        guard try hasRead(target) else { return try keep(change, of: target, arrival) }
+        guard try hasRead(target) else {
+            return try keep(change, of: target, by: arrival.author, in: arrival.conversation, at: arrival.time)
+        }
         let sql = "SELECT id FROM message WHERE hash = ? AND +conversation = ? AND text IS NOT NULL"
         guard let id = try numbers(sql, [target.data, arrival.conversation]).first,
             try objection(to: change, of: id, by: arrival.author, at: arrival.time) == nil
@@ -48,7 +50,8 @@ extension History {
                 WHERE id = ?3 AND coalesce(editedAt <= ?2, 1)
                 """, [Data(text.utf8), time, id])
             try setNeedsScrub()
-        case .deletion:
+        case .deletion(_, let named):
+            if named != nil { try AdminDeletions(self).mark(id) }
             try releaseFiles(of: [id])
             try forgetContent(of: id)
             try fill(id, with: .deleted, nil, isUnread: false)
@@ -64,18 +67,18 @@ extension History {
         }
     }
 
-    private func keep(_ change: Content, of target: MessageID, _ arrival: Arrival) throws {
+    func keep(_ change: Content, of target: MessageID, by author: String, in chat: String, at time: Int64) throws {
         // The text of an edit must not stay for long where messages disappear.
-        let lifetime = Int64(try lifetime(in: arrival.conversation)) * 1000
+        let lifetime = Int64(try lifetime(in: chat)) * 1000
         let end = now + min(History.earlyChangeLifetime, lifetime > 0 ? max(lifetime, 60_000) : .max)
         try run(
             "INSERT INTO earlyChange VALUES (?, ?, ?, ?, ?, ?)",
-            [target.data, arrival.conversation, arrival.author, arrival.time, Data(try change.json()), end])
+            [target.data, chat, author, time, Data(try change.json()), end])
         try run(
             """
             DELETE FROM earlyChange
             WHERE rowid IN (SELECT rowid FROM earlyChange WHERE author = ? ORDER BY rowid DESC LIMIT -1 OFFSET ?)
-            """, [arrival.author, History.earlyChangesMax])
+            """, [author, History.earlyChangesMax])
     }
 
     /// Returns whether the message has changed.

@@ -118,6 +118,7 @@ extension History {
         if let window = change.changeTimeMilliseconds, Date(milliseconds: time - Int64(window)) > message.time {
             return try tell(.changeTooLate(message.id))
         }
+        if try AdminDeletions(self).keep(change, by: user, in: message.conversation, at: time) { return }
         guard message.body != .deleted, try outbox(where: "target = ? AND message IS NULL", [message.id]).isEmpty
         else { return }
         try apply(change, to: message.id, by: user, at: time)

@@ -25,7 +25,8 @@ extension History {
         }
         switch content {
         case _ where isBarred: if !isMessage { return }
-        case .edit(let target, _), .deletion(let target), .reaction(let target, _):
+        case .deletion(let target, _): return try AdminDeletions(self).receive(content, of: target, arrival)
+        case .edit(let target, _), .reaction(let target, _):
             return try receive(change: content, of: target, arrival)
         case .erasure(let limit):
             guard Address(arrival.conversation)?.isGroup == false else { return }
@@ -170,6 +171,7 @@ extension History {
         if case .text(let words) = body { text = words } else { json = try History.json(body) }
         if case .file(let shared, _) = content {
             (text, file, fileID) = (shared.name, Data(try Content.file(shared).json()), Data(shared.id.bytes))
+            effects.files.append(shared.id)
         }
         let marks = content?.marks ?? Content.Marks()
         try run(

@@ -1,6 +1,7 @@
 import Foundation
 import GRDB
 import RoostEncryption
+import RoostFiles
 
 extension History {
     /// Counts by this device's clock alone, so it does not matter whether that is right.
@@ -52,6 +53,7 @@ extension History {
         effects.forgotten += hashes.compactMap { MessageID(column: $0[0]) }
         if effects.removed.isEmpty { try setNeedsScrub() }
         effects.removed.append(id)
+        if let file = try file(of: id) { effects.files.append(file.id) }
     }
 
     /// Deletes the keys and numbers of this device. The next device sends the messages that were never encrypted.

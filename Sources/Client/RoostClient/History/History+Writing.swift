@@ -107,8 +107,7 @@ extension History {
         guard try unsentCount < History.outboxMax else { throw Failure.outboxFull }
     }
 
-    private func enqueue(_ content: Content, in conversation: String, message: Message.ID?, target: Message.ID?) throws
-    {
+    func enqueue(_ content: Content, in conversation: String, message: Message.ID?, target: Message.ID?) throws {
         try run(
             """
             INSERT INTO outbox (conversation, content, message, target, targetHash)

@@ -2,6 +2,7 @@ import Foundation
 import GRDB
 import RoostCore
 import RoostEncryption
+import RoostFiles
 
 /// The conversations of one device, and their rules, during one transaction. It knows neither keys nor the network.
 package final class History {
@@ -18,10 +19,13 @@ package final class History {
         package var opened: [(hash: MessageID, conversation: String)] = []
         /// Messages whose content is gone.
         var removed: [Message.ID] = []
+        /// Files that have got or lost a message.
+        var files: [FileID] = []
         /// Conversations with a copy of a message that was read. The nodes count it as unread.
         var reread: Set<String> = []
         /// Whether the nodes must be asked about the account of a reader.
         var hasDoubts = false
+        var hasAdminDeletions: Bool = false
         /// Whether another own device's message of a lost time has come.
         package var mayHaveOrphans: Bool = false
     }

@@ -44,7 +44,7 @@ extension Content {
     func about(_ hash: MessageID) -> Content {
         switch self {
         case .edit(_, let text): return .edit(hash, text)
-        case .deletion: return .deletion(hash)
+        case .deletion(_, let author): return .deletion(hash, author: author)
         case .reaction(_, let text): return .reaction(hash, text)
         default:
             var reply = self

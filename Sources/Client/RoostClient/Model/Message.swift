@@ -76,6 +76,8 @@ extension RoostClient {
             public static let changeLost: Note = Note(rawValue: "changeLost")
             /// A member has written where only admins may. The body is the text or the file: show it only on request.
             public static let notFromAdmin = Note(rawValue: "notFromAdmin")
+            /// An admin of the group has deleted the message. The body is `deleted`.
+            public static let deletedByAdmin: Note = Note(rawValue: "deletedByAdmin")
 
             /// The note's name.
             public let rawValue: String
@@ -130,6 +132,7 @@ extension RoostClient {
             case .text(let text): text
             case .file(let file): file.name
             case .deleted where loss != nil && lifetimeSeconds > 0: "this message has disappeared"
+            case .deleted where note == .deletedByAdmin: "this message was deleted by an admin"
             case .deleted: "this message was deleted"
             case .waiting: "waiting for this message"
             case .unreadable: "could not be read: ask \(author) to send it again"

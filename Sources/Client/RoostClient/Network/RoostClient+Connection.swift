@@ -91,6 +91,7 @@ extension RoostClient {
                 if case .catchingUp(let node) = connection { connection = .online(node: node) }
                 backgroundStep { try AccountWatch.markOrphans(in: $0.history, of: self) }
                 catchUp()
+                Moderation.wake(self)
             case .presence(let user, let state):
                 if !user.isGroup { emit(.presence(user: user.text, Presence(state))) }
             case .typing(let typing):

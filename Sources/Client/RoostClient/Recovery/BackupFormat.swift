@@ -1,5 +1,6 @@
 import Foundation
 import RoostCore
+import RoostEncryption
 
 /// The JSON of a backup, which the browser client reads and writes too.
 package enum BackupFormat {
@@ -57,9 +58,13 @@ package enum BackupFormat {
     struct Part: Codable {
         let id: String
         let key: Data
+
+        @Sendable func open(_ bytes: [UInt8]) throws -> [UInt8] {
+            try Primitives.open(bytes, key: SecretBytes(Array(key)), aad: [])
+        }
     }
 
-    package struct Head: Codable {
+    package struct Head: Codable, Sendable {
         var savedAtMs: Int64
         var parts: [Part]
         /// Payloads of the types `verified`, `group keys` and `lifetimes`.
@@ -69,6 +74,8 @@ package enum BackupFormat {
         var apps: [String: Data]
         /// By user. Release 0.7 has saved none.
         package var identities: [String: Data]?
+        /// How many files of its messages the device could have saved, and the backup lacks.
+        var unsavedFiles: Int?
     }
 
     /// Cuts records into parts at places that depend on their ids, so a change leaves most parts as they are.

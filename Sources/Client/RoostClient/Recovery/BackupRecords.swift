@@ -114,6 +114,28 @@ package struct BackupRecords {
         return Int(after - before)
     }
 
+    /// Adds a part of another device's history as read. What was deleted or erased here stays away. Returns the number
+    /// of its messages.
+    package func take(transferred records: [Record]) throws -> Int {
+        let erased: Data = try History.json(Message.Body.erased)
+        var erasures: [String: Int64] = [:]
+        for chat in Set(records.compactMap(\.chat)) {
+            let sql: String = "SELECT max(time) FROM message WHERE conversation = ? AND body = ? AND hash IS NOT NULL"
+            erasures[chat] = try history.numbers(sql, [chat, erased]).first
+        }
+        for var record in records {
+            let hash: MessageID? = MessageID(column: record.id)
+            guard let chat = record.chat, record.atMs ?? 0 > erasures[chat] ?? -1, try hash.map(history.hasRead) != true
+            else { continue }
+            record.unread = nil
+            try restore(record)
+            guard let hash, let id = try history.numbers("SELECT id FROM message WHERE hash = ?", [hash.data]).first
+            else { continue }
+            try history.applyEarlyChanges(of: hash, to: id, in: chat)
+        }
+        return records.count { $0.content != nil }
+    }
+
     /// A thief can erase a conversation and delete own messages. The line of another author's deletion stays.
     private func forgetDeletion(of hash: Data) throws {
         let sql: String = "SELECT 1 FROM message WHERE hash = ? AND (author <> ? OR body IS NOT ?)"

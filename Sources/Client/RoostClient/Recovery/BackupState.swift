@@ -18,6 +18,8 @@ struct BackupState: Codable {
     var attachments: Set<String> = []
     /// The attachments that the nodes lack, or have no room for.
     var leftOut: Set<String> = []
+    /// Those of them that this device or the nodes had. Those that are not in `attachments` wait for the next round.
+    var unsaved: Set<String>?
     var savedAtMs: Int64?
     /// When the nodes last confirmed all files.
     var checkedAtMs: Int64 = 0
@@ -26,6 +28,8 @@ struct BackupState: Codable {
     /// The devices whose backups a recovery has brought here.
     var absorbed: [String] = []
     var apps: [String: Data] = [:]
+
+    var isUnfinished: Bool { unsaved?.isSubset(of: attachments) == false }
 }
 
 /// When the client saves its backup by itself.
@@ -81,6 +85,8 @@ extension RoostClient {
         public let isDamaged: Bool
         /// The devices whose backups were selected, but need another code.
         public let unopened: [Device.ID]
+        /// How many files the latest backup lacks, by its own count. Tell the person: they may be lost.
+        public let unsavedFiles: Int
     }
 }
 

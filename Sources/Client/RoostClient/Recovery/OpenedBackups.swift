@@ -60,7 +60,7 @@ struct OpenedBackups {
                 unopened.append(writer.rawValue)
                 continue
             }
-            let head: BackupFormat.Head? = try await load(listed.head) {
+            let head: BackupFormat.Head? = try await OpenedBackups.load(listed.head, by: client) {
                 try BackupHead.open($0, of: writer, in: chain, with: keys)
             }
             if let head { try await add(head, of: listed.device) } else { isDamaged = true }
@@ -76,7 +76,8 @@ struct OpenedBackups {
     func summary(messages: Int) -> RoostClient.Recovery {
         RoostClient.Recovery(
             savedAt: backups.first.map { Date(milliseconds: $0.head.savedAtMs) },
-            messages: messages, isDamaged: isDamaged, unopened: unopened)
+            messages: messages, isDamaged: isDamaged, unopened: unopened,
+            unsavedFiles: max(0, backups.first?.head.unsavedFiles ?? 0))
     }
 
     /// Adds the records, and notes that this device's next backup replaces these.
@@ -104,7 +105,7 @@ struct OpenedBackups {
 
     private mutating func add(_ retired: RetiredBackup, of user: UserName, code: RecoveryCode) async throws(Failure) {
         for version in retired.versions.suffix(readsAllVersions ? retired.versions.count : 1) {
-            let head: BackupFormat.Head? = try await load(version.head) {
+            let head: BackupFormat.Head? = try await OpenedBackups.load(version.head, by: client) {
                 try BackupHead.open($0, of: user, entries: retired.path, with: code)
             }
             if let head { try await add(head, of: String(retired.writer)) } else { isDamaged = true }
@@ -114,9 +115,7 @@ struct OpenedBackups {
     private mutating func add(_ head: BackupFormat.Head, of device: String) async throws(Failure) {
         var backup: Backup = Backup(device: device, head: head)
         for part in head.parts where !readsAllVersions || !readParts.contains(part.id) {
-            let records: [BackupFormat.Record]? = try await load(part.id) {
-                try Primitives.open($0, key: SecretBytes(Array(part.key)), aad: [])
-            }
+            let records: [BackupFormat.Record]? = try await OpenedBackups.load(part.id, by: client, open: part.open)
             if records != nil { readParts.insert(part.id) }
             if let records { backup.records += records } else { isDamaged = true }
         }
@@ -124,9 +123,9 @@ struct OpenedBackups {
     }
 
     /// `nil` if the file is gone or changed.
-    private func load<Value: Decodable>(_ name: String, open: ([UInt8]) throws -> [UInt8])
-        async throws(Failure) -> Value?
-    {
+    static func load<Value: Decodable & Sendable>(
+        _ name: String, by client: RoostClient, open: @Sendable ([UInt8]) throws -> [UInt8]
+    ) async throws(Failure) -> Value? {
         guard let id = FileID(name) else { return nil }
         do {
             let bytes: [UInt8] = try await client.request(.GET, "/v1/media/\(id)")

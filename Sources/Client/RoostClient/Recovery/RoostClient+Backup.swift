@@ -42,7 +42,7 @@ extension RoostClient {
         }
         do {
             try await writeBackup(for: code, checkingFiles: checkingFiles)
-            backupSchedule.changes = changes + 1
+            backupSchedule.changes = try backupState().isUnfinished ? nil : changes + 1
         } catch let failure as TransferFailure {
             throw .transferFailed(reason: "cannot save the backup: \(failure)")
         } catch let refusal as Refused {
@@ -102,11 +102,12 @@ extension RoostClient {
         let (parts, files) = try await uploadParts(&next.parts)
         try await keep(parts.map(\.id).filter { !listed.contains(String($0.prefix(12))) }, as: \.parts, code)
             .requireNone()
-        let unkept = try await keep(files.reversed().filter { !next.attachments.contains($0) }, as: \.attachments, code)
-        next.attachments = Set(files)
-        next.leftOut = next.leftOut.union(unkept.missing + unkept.full).intersection(files)
+        next = try await BackupAttachments.save(files, after: next, isThorough: checkingFiles, of: self) {
+            try await self.keep($0, as: \.attachments, code)
+        }
 
         var head: BackupFormat.Head = try backupHead(parts: parts, apps: next.apps)
+        head.unsavedFiles = next.unsaved?.count
         let digest = Data(Primitives.hash(Array(try History.json(head))))
         if digest != next.digest {
             head.savedAtMs = time
@@ -114,7 +115,7 @@ extension RoostClient {
             let json: [UInt8] = BackupFormat.padded(Array(try History.json(head)))
             let sealed = try BackupHead.seal(json, by: own, for: party, prekey: Array(prekey), random: &random)
             let id: String = try await transfers().send(bytes: sealed, days: 1).description
-            let drop: [String]? = unkept.full.isEmpty ? next.absorbed : nil
+            let drop: [String]? = next.unsaved == nil ? next.absorbed : nil
             try await patchBackup(BackupChange(code: code, head: id, drop: drop)).requireNone()
             (next.head, next.digest, next.savedAtMs, next.code, next.prekey) = (id, digest, time, code, prekey)
             if drop != nil { next.absorbed = [] }
@@ -222,7 +223,7 @@ private struct BackupChange: Encodable {
 }
 
 /// The files that the nodes have not taken into a backup.
-private struct Unkept: Decodable {
+struct Unkept: Decodable {
     let missing: [String]
     let full: [String]
 

@@ -130,7 +130,7 @@ package struct Resends {
     /// Whether readers who have the target from its first turn refuse a change by now.
     private func isLate(_ content: Content, _ doubted: ClosedRange<Int64>) throws -> Bool {
         switch content {
-        case .edit(let target, _), .deletion(let target):
+        case .edit(let target, _), .deletion(let target, _):
             guard let row = try row(target), let window = content.changeTimeMilliseconds else { return false }
             let time: Int64 = row["time"]
             let isLostToo: Bool = row["status"] as Int? == Resends.sent && doubted.contains(time)

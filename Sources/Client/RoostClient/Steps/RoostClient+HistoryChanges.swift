@@ -36,9 +36,11 @@ extension RoostClient {
         case .show(let message, _) where message.content.isControl:
             if message.content.isControlOfHistory {
                 try history.receive(message.content, hash: message.id, Arrival(message.place, reader: user))
-            } else if message.place.to == Address(user) {
-                try witness(message.content, from: message.place.from, in: history)
-                try filesReceived(message.content, from: message.place.from, in: step)
+            } else {
+                if message.place.to == Address(user) {
+                    try witness(message.content, from: message.place.from, in: history)
+                }
+                try FileNotes.take(message.content, message.place, of: self, in: step)
             }
         case .show(let message, _):
             try history.receive(message.content, hash: message.id, Arrival(message.place, reader: user))

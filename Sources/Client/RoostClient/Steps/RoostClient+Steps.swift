@@ -33,6 +33,7 @@ extension RoostClient {
         step.history.effects.events.forEach(emit)
         for work in step.followUps { work() }
         if step.history.effects.hasDoubts { checkReaders() }
+        if step.history.effects.hasAdminDeletions { Moderation.wake(self) }
         updateState()
         setTimer()
         wakeWaiters()
@@ -116,5 +117,6 @@ extension RoostClient {
             for change in result.history { try apply(change, in: step) }
         }
         step.afterCommit { self.perform(effects) }
+        try FileKeeper.follow(step, of: self)
     }
 }

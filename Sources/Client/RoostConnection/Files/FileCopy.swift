@@ -5,7 +5,7 @@ import RoostFiles
 package enum FileCopy {
     /// For a person whose file cannot be cleaned.
     package static let cleanableFormats: String =
-        "only undamaged JPEG, PNG and WebP files can be cleaned, and most HEIC, AVIF, MP4 and MOV files"
+        "only undamaged JPEG, PNG, WebP, GIF and WAV files can be cleaned, and most HEIC, AVIF, MP4, MOV and WebM files"
     /// A photo or a video is cleaned in memory.
     private static let photoBytesMax = 256 << 20
 
@@ -31,13 +31,35 @@ package enum FileCopy {
     /// False for a photo or a video whose metadata would stay.
     package static func canRemoveMetadata(of path: String) throws(TransferFailure) -> Bool {
         let file = try LocalFile(path, O_RDONLY)
-        guard let format = PhotoFormat(head: try file.read(0..<PhotoFormat.headBytes)) else { return true }
+        guard let format = try format(of: file) else { return true }
         return try cleaned(file, format) != nil
+    }
+
+    /// Whether cleaning would change a file, or refuse it.
+    package static func mayHaveMetadata(_ source: [UInt8]) throws(TransferFailure) -> Bool {
+        let file: LocalFile = try LocalFile(bytes: source, O_RDONLY)
+        guard let format = try format(of: file) else { return false }
+        guard let bytes = try cleaned(file, format) else { return true }
+        return try bytes != file.read(0..<file.size())
+    }
+
+    /// A document or an archive counts if it holds a photo with a position, and has not compressed that.
+    private static func format(of file: LocalFile) throws(TransferFailure) -> PhotoFormat? {
+        if let format = PhotoFormat(head: try file.read(0..<PhotoFormat.headBytes)) { return format }
+        let (mark, directoryBytes): (Data, Int) = (Data(Exif.prefix.utf8), 4096)
+        for start in stride(from: 0, to: min(try file.size(), photoBytesMax), by: FileID.partBytes) {
+            var rest: Data = Data(try file.read(start..<start + FileID.partBytes + directoryBytes))
+            while let found = rest.range(of: mark) {
+                rest = rest[found.upperBound...]
+                if Exif.hasPosition(Array(rest.prefix(directoryBytes))) { return .other }
+            }
+        }
+        return nil
     }
 
     /// The bytes of a photo without its metadata; `nil` if the file is no photo and no video.
     static func cleanedPhoto(_ file: LocalFile) throws(TransferFailure) -> [UInt8]? {
-        guard let format = PhotoFormat(head: try file.read(0..<PhotoFormat.headBytes)) else { return nil }
+        guard let format = try format(of: file) else { return nil }
         guard let bytes = try cleaned(file, format) else {
             throw .local(path: file.path, reason: "its metadata cannot be removed: \(cleanableFormats)")
         }

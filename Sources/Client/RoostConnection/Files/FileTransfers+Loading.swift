@@ -11,11 +11,20 @@ extension FileTransfers {
         _ reference: SharedFile, to place: SavePlace,
         progress: @escaping @Sendable (Progress) -> Void = { _ in }
     ) async throws(TransferFailure) -> String {
+        try await load(reference, to: place, progress: progress) { file throws(TransferFailure) in try file.finish() }
+    }
+
+    /// `finish` gets the checked bytes, and may block.
+    func load(
+        _ reference: SharedFile, to place: SavePlace, progress: @escaping @Sendable (Progress) -> Void,
+        finish: @escaping @Sendable (PartialFile) throws(TransferFailure) -> String
+    ) async throws(TransferFailure) -> String {
         let file = try await FileTransfers.blocking { () throws(TransferFailure) in
             try PartialFile(reference, to: place)
         }
         do throws(TransferFailure) {
-            return try await load(reference, into: file, progress: progress)
+            try await load(reference, into: file, progress: progress)
+            return try await FileTransfers.blocking { () throws(TransferFailure) in try finish(file) }
         } catch {
             // The bytes of a download that cannot continue may be what fills the disk.
             if !error.canContinue { file.discard() }
@@ -25,7 +34,7 @@ extension FileTransfers {
 
     private func load(
         _ reference: SharedFile, into file: PartialFile, progress: @escaping @Sendable (Progress) -> Void
-    ) async throws(TransferFailure) -> String {
+    ) async throws(TransferFailure) {
         let size = reference.layout.storedSize
         let offset = try await FileTransfers.blocking { () throws(TransferFailure) in try file.size() }
         var system = SystemRandomNumberGenerator()
@@ -34,7 +43,7 @@ extension FileTransfers {
         while true {
             let outcome: DownloadMachine.Outcome
             switch step {
-            case .finished: return try await FileTransfers.blocking(file.finish)
+            case .finished: return
             case .failed(let failure): throw failure
             case .wait(let span):
                 try await FileTransfers.wait(span)

@@ -14,11 +14,7 @@ extension FileTransfers {
         progress: @escaping @Sendable (Progress) -> Void = { _ in }
     ) async throws(TransferFailure) {
         let size = upload.reference.layout.storedSize
-        let file = try await FileTransfers.blocking { () throws(TransferFailure) in
-            let file = try SealedFile(path: upload.path, key: upload.reference.key)
-            guard file.cipher.layout == upload.reference.layout else { throw .changed(path: upload.path) }
-            return file
-        }
+        let file = try await FileTransfers.blocking { () throws(TransferFailure) in try SealedFile(upload) }
         var system = SystemRandomNumberGenerator()
         var machine = UploadMachine(
             size: size, path: upload.uploadPath, wasStored: upload.wasStored, nodes: nodes, seed: system.next())
@@ -60,6 +56,16 @@ extension FileTransfers {
     public func giveUp(_ upload: FileUpload) async {
         guard let path = upload.uploadPath, let node = nodes.first else { return }
         _ = await ask(node, .DELETE, path, [:])
+    }
+
+    /// Whether the nodes have a file.
+    package func isStored(_ id: FileID) async throws(TransferFailure) -> Bool {
+        for node in nodes {
+            guard case .answered(let answer) = await ask(node, .GET, FileTransfers.path(id), ["Range": "bytes=0-0"])
+            else { continue }
+            if answer.isSuccess || answer.code == "MEDIA_GONE" { return answer.isSuccess }
+        }
+        throw .interrupted(.connectionLost(url: FileTransfers.path(id)))
     }
 
     /// The path of a file on every node.

@@ -48,16 +48,18 @@ public struct FileTransfers: Sendable {
     }
 
     /// Continues an upload from a file that may have its bytes. Returns `nil` if it has others, or cannot be read.
-    package func prepare(_ upload: FileUpload, from path: String) async throws(TransferFailure) -> FileUpload? {
+    package func prepare(_ upload: FileUpload, from path: String, isEncrypted: Bool = false)
+        async throws(TransferFailure) -> FileUpload?
+    {
         do throws(TransferFailure) {
             return try await FileTransfers.blocking { () throws(TransferFailure) -> FileUpload? in
-                let file = try SealedFile(path: path, key: upload.reference.key)
-                guard file.cipher.layout == upload.reference.layout else { return nil }
-                let hasher = try file.hashed()
+                var moved: FileUpload = upload.at(path)
+                moved.isEncrypted = isEncrypted ? true : nil
+                let hasher = try SealedFile(moved).hashed()
                 guard hasher.id() == upload.reference.id else { return nil }
                 return FileUpload(
                     path: path, reference: upload.reference, partDigests: Data(hasher.partDigests()),
-                    uploadPath: upload.uploadPath, wasStored: upload.wasStored)
+                    uploadPath: upload.uploadPath, wasStored: upload.wasStored, isEncrypted: moved.isEncrypted)
             }
         } catch {
             guard error == .paused else { return nil }

@@ -17,6 +17,8 @@ public struct FileUpload: Codable, Equatable, Sendable {
 
     /// Whether the bytes are those of the local file without its metadata; `nil` means no.
     package var isCleaned: Bool?
+    /// Whether the local file has the bytes as the nodes store them; `nil` means no.
+    var isEncrypted: Bool?
 
     /// The same upload, from another file with the same bytes.
     package func at(_ path: String) -> FileUpload {

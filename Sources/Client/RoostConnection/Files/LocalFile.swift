@@ -1,4 +1,5 @@
 import Foundation
+import RoostFiles
 
 /// An open file of this machine. All calls block.
 final class LocalFile: Sendable {
@@ -44,6 +45,15 @@ final class LocalFile: Sendable {
         }
         guard !hasFailed else { throw .system(path) }
         return bytes
+    }
+
+    /// The id that the nodes would give these bytes.
+    func id(ofFirst size: Int) throws(TransferFailure) -> FileID {
+        var hasher = FileHasher()
+        for start in stride(from: 0, to: size, by: FileID.partBytes) {
+            hasher.update(try read(start..<min(start + FileID.partBytes, size)))
+        }
+        return hasher.id()
     }
 
     func write(_ bytes: [UInt8], at offset: Int) throws(TransferFailure) {

@@ -39,12 +39,7 @@ final class PartialFile: Sendable {
 
     /// Whether the bytes are those that the message names.
     func isGenuine() throws(TransferFailure) -> Bool {
-        let size = reference.layout.storedSize
-        var hasher = FileHasher()
-        for start in stride(from: 0, to: size, by: FileID.partBytes) {
-            hasher.update(try file.read(start..<min(start + FileID.partBytes, size)))
-        }
-        return hasher.id() == reference.id
+        try file.id(ofFirst: reference.layout.storedSize) == reference.id
     }
 
     /// Deletes the bytes.
@@ -52,13 +47,19 @@ final class PartialFile: Sendable {
         unlink(file.path)
     }
 
-    /// Decrypts the file and moves it to its place. Returns the path.
-    func finish() throws(TransferFailure) -> String {
+    /// Makes the encrypted bytes a lasting file.
+    func move(to path: String) throws(TransferFailure) {
+        try file.sync()
+        guard rename(file.path, path) == 0 else { throw .system(path) }
+    }
+
+    /// Decrypts the file, or a checked copy of it, and moves it to its place. Returns the path.
+    func finish(from copy: LocalFile? = nil) throws(TransferFailure) -> String {
         let opened = "\(place.folder)/.\(reference.id).new"
         // A crash may have left one. The lock of the partial file keeps others out.
         unlink(opened)
         do throws(TransferFailure) {
-            try decrypt(to: LocalFile(opened, O_WRONLY | O_CREAT | O_EXCL))
+            try decrypt(copy ?? file, to: LocalFile(opened, O_WRONLY | O_CREAT | O_EXCL))
             let target = try reserve()
             guard rename(opened, target) == 0 else {
                 let failure = TransferFailure.system(target)
@@ -73,11 +74,11 @@ final class PartialFile: Sendable {
         }
     }
 
-    private func decrypt(to output: LocalFile) throws(TransferFailure) {
+    private func decrypt(_ input: LocalFile, to output: LocalFile) throws(TransferFailure) {
         let layout = reference.layout
         let cipher = FileCipher(key: reference.key, layout: layout)
         for chunk in 0..<layout.chunkCount {
-            let sealed = try file.read(layout.stored(ofChunk: chunk))
+            let sealed = try input.read(layout.stored(ofChunk: chunk))
             let plain: [UInt8]
             do throws(FileDamage) {
                 plain = try cipher.open(sealed, chunk: chunk)

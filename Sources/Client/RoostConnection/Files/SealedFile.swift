@@ -5,20 +5,33 @@ import RoostFiles
 final class SealedFile: Sendable {
     let cipher: FileCipher
     private let file: LocalFile
+    private let isEncrypted: Bool
 
     /// Opens a file. Its length is fixed from now on.
     init(path: String, key: FileKey) throws(TransferFailure) {
         file = try LocalFile(path, O_RDONLY)
         guard let layout = FileLayout(size: try file.size()) else { throw .notAFile(path: path) }
         cipher = FileCipher(key: key, layout: layout)
+        isEncrypted = false
+    }
+
+    /// Opens the file of an upload, which may be encrypted already.
+    init(_ upload: FileUpload) throws(TransferFailure) {
+        let layout: FileLayout = upload.reference.layout
+        file = try LocalFile(upload.path, O_RDONLY)
+        cipher = FileCipher(key: upload.reference.key, layout: layout)
+        isEncrypted = upload.isEncrypted == true
+        guard try file.size() == (isEncrypted ? layout.storedSize : layout.size) else {
+            throw .changed(path: upload.path)
+        }
     }
 
     /// The encrypted bytes of a chunk.
     func chunk(_ index: Int) throws(TransferFailure) -> [UInt8] {
-        let range = cipher.layout.plain(ofChunk: index)
-        let plain = try file.read(range)
-        guard plain.count == range.count else { throw .changed(path: file.path) }
-        return cipher.seal(plain, chunk: index)
+        let range = isEncrypted ? cipher.layout.stored(ofChunk: index) : cipher.layout.plain(ofChunk: index)
+        let bytes = try file.read(range)
+        guard bytes.count == range.count else { throw .changed(path: file.path) }
+        return isEncrypted ? bytes : cipher.seal(bytes, chunk: index)
     }
 
     /// A hasher that has read all encrypted bytes.

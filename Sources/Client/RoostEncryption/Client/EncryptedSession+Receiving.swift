@@ -110,9 +110,8 @@ extension EncryptedSession {
         switch content {
         case .answer: break
         case .unknown where incoming.isControl: break
-        case .blocks where !isListedOwn(incoming.writer), .received where !isListedOwn(incoming.writer): break
-        // Its content would count as that of the device that wrote the unread message.
-        case .resent where incoming.writer.user == user && !isListedOwn(incoming.writer): break
+        case _ where !content.isObeyed(fromOwnAccount: incoming.writer.user == user) && !isListedOwn(incoming.writer):
+            break
         case .verified(let marks): takeVerifiedMarks(marks, from: incoming.writer)
         case .lostIdentities(let lost): takeLostIdentities(lost, from: incoming.writer)
         case .groupKeys(let groupKeys):
@@ -120,7 +119,8 @@ extension EncryptedSession {
         case .resend(let ids): resend(ids, to: incoming.writer, in: nil, now: now)
         case .resent(let id, let json, let to): replace(id, json, to: to, from: incoming.place.from, in: nil, now: now)
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .lifetimes, .erasure, .fileRequest, .fileAnswer,
-            .latestRequest, .latestAnswer, .secondTurn, .blocks, .received, .unknown:
+            .latestRequest, .latestAnswer, .secondTurn, .blocks, .received, .wantedFiles, .suppliedFiles, .transfer,
+            .transferReport, .unknown:
             output.transaction.append(.show(Message(id: id, place: incoming.place, content: content)))
             noteTalk(incoming.place, now: now)
         }

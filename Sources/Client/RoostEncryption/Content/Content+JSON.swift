@@ -40,6 +40,7 @@ private struct ContentFields: Codable {
         case keys, lists, people, content, gone, to, chats, chat, changedAtMs, note
         case group, user, device, chain, n, `public`, version, hash, beforeMs
         case restoredAtMs, messages, sentAtMs, delivered, blocks, startMs, endMs, upToMs
+        case files, proof, head, state, author
     }
 
     private enum Kind: String, Encodable {
@@ -51,6 +52,10 @@ private struct ContentFields: Codable {
         case latestRequest = "latest request"
         case latestAnswer = "latest answer"
         case secondTurn = "second turn"
+        case wantedFiles = "wanted files"
+        case suppliedFiles = "supplied files"
+        case transferReport = "transfer report"
+        case transfer
         case received
         case blocks
     }
@@ -68,7 +73,10 @@ private struct ContentFields: Codable {
             case .text: .text(try fields.text(.text, max: 65_536), try fields.marks())
             case .file: .file(try SharedFile(fields), try fields.marks())
             case .edit: .edit(try fields.message(.about), try fields.text(.text, max: 65_536))
-            case .deletion: .deletion(try fields.message(.about))
+            case .deletion:
+                .deletion(
+                    try fields.message(.about),
+                    author: fields.contains(.author) ? try fields.text(.author, max: 64) : nil)
             case .reaction: .reaction(try fields.message(.about), try fields.text(.text, max: 64))
             case .lifetime: .lifetime(try fields.lifetime())
             case .lifetimes: .lifetimes(try fields.list([LifetimeFields].self, .chats).map(\.lifetime))
@@ -88,6 +96,19 @@ private struct ContentFields: Codable {
             case .fileRequest: .fileRequest(try fields.file())
             case .fileAnswer:
                 .fileAnswer(try fields.file(), isThere: try !fields.flag(.gone))
+            case .wantedFiles: .wantedFiles(try fields.list([WishFields].self, .files).map(\.wish))
+            case .suppliedFiles:
+                .suppliedFiles(try fields.list([Data].self, .ids).map { try fields.require(FileID(Array($0)), .ids) })
+            case .transfer:
+                .transfer(
+                    id: try fields.bytes(.id, count: 16),
+                    head: fields.contains(.head) ? try SharedFile(fields, id: .head) : nil)
+            case .transferReport:
+                .transferReport(
+                    TransferReport(
+                        id: try fields.bytes(.id, count: 16), messages: try fields.long(.messages),
+                        files: try fields.long(.files),
+                        state: fields.contains(.state) ? try fields.text(.state, max: 16) : ""))
             case .resend: .resend(try fields.messages(.ids))
             case .received: .received(try fields.messages(.ids))
             case .resent:
@@ -116,8 +137,9 @@ private struct ContentFields: Codable {
             try write(.edit)
             try fields.encode(Data(about.bytes), forKey: .about)
             try fields.encode(text, forKey: .text)
-        case .deletion(let about):
+        case .deletion(let about, let author):
             try write(.deletion)
+            try fields.encodeIfPresent(author, forKey: .author)
             try fields.encode(Data(about.bytes), forKey: .about)
         case .reaction(let about, let text):
             try write(.reaction)
@@ -162,6 +184,22 @@ private struct ContentFields: Codable {
             try write(.fileAnswer)
             try fields.encode(Data(id.bytes), forKey: .id)
             if !isThere { try fields.encode(true, forKey: .gone) }
+        case .wantedFiles(let wishes):
+            try write(.wantedFiles)
+            try fields.encode(wishes.map(WishFields.init), forKey: .files)
+        case .suppliedFiles(let ids):
+            try write(.suppliedFiles)
+            try fields.encode(ids.map { Data($0.bytes) }, forKey: .ids)
+        case .transfer(let id, let head):
+            try write(.transfer)
+            try fields.encode(Data(id), forKey: .id)
+            try head?.encode(to: &fields, id: .head)
+        case .transferReport(let report):
+            try write(.transferReport)
+            try fields.encode(Data(report.id), forKey: .id)
+            try fields.encode(String(report.messages), forKey: .messages)
+            try fields.encode(String(report.files), forKey: .files)
+            try fields.encode(report.state, forKey: .state)
         case .resend(let ids), .received(let ids):
             try write(content == .resend(ids) ? .resend : .received)
             try fields.encode(ids.map { Data($0.bytes) }, forKey: .ids)
@@ -231,8 +269,8 @@ extension KeyedDecodingContainer<ContentFields.Field> {
         try list([Data].self, field).map { try require(MessageID(Array($0)), field) }
     }
 
-    fileprivate func file() throws -> FileID {
-        try require(FileID(Array(try decode(Data.self, forKey: .id))), .id)
+    fileprivate func file(_ field: Key = .id) throws -> FileID {
+        try require(FileID(Array(try decode(Data.self, forKey: field))), field)
     }
 
     /// A missing flag is false.
@@ -290,6 +328,23 @@ private struct LifetimeFields: Codable {
     }
 }
 
+private struct WishFields: Codable {
+    let wish: FileWish
+
+    init(wish: FileWish) { self.wish = wish }
+
+    init(from decoder: any Decoder) throws {
+        let fields: FieldReading = try decoder.container(keyedBy: ContentFields.Field.self)
+        wish = FileWish(try fields.file(), proof: fields.contains(.proof) ? try fields.bytes(.proof, count: 32) : nil)
+    }
+
+    func encode(to encoder: any Encoder) throws {
+        var fields: FieldWriting = encoder.container(keyedBy: ContentFields.Field.self)
+        try fields.encode(Data(wish.id.bytes), forKey: .id)
+        try fields.encodeIfPresent(wish.proof.map { Data($0) }, forKey: .proof)
+    }
+}
+
 private struct TurnFields: Codable {
     let entry: SecondTurn.Entry
 
@@ -330,7 +385,7 @@ private struct BlockFields: Codable {
 }
 
 extension SharedFile {
-    fileprivate init(_ fields: FieldReading) throws {
+    fileprivate init(_ fields: FieldReading, id: ContentFields.Field = .id) throws {
         let size = try fields.long(.size)
         var voice: Voice?
         if fields.contains(.durationMs) {
@@ -340,7 +395,7 @@ extension SharedFile {
                     ? try fields.bytes(.waveform, upTo: SharedFile.waveformBytesMax) : [])
         }
         self.init(
-            id: try fields.file(),
+            id: try fields.file(id),
             key: try fields.require(FileKey(try fields.bytes(.key, count: FileKey.keyBytes)), .key),
             layout: try fields.require(Int(exactly: size).flatMap { FileLayout(size: $0) }, .size),
             name: fields.contains(.name) ? try fields.text(.name, max: SharedFile.textLengthMax) : "",
@@ -349,8 +404,8 @@ extension SharedFile {
             voice: voice)
     }
 
-    fileprivate func encode(to fields: inout FieldWriting) throws {
-        try fields.encode(Data(id.bytes), forKey: .id)
+    fileprivate func encode(to fields: inout FieldWriting, id field: ContentFields.Field = .id) throws {
+        try fields.encode(Data(id.bytes), forKey: field)
         try fields.encode(Data(key.bytes), forKey: .key)
         try fields.encode(String(layout.size), forKey: .size)
         if !name.isEmpty { try fields.encode(name, forKey: .name) }

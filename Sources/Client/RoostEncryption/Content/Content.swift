@@ -12,8 +12,8 @@ public enum Content: Equatable, Sendable {
     case file(SharedFile, Marks = Marks())
     /// Replaces the text of an earlier message.
     case edit(MessageID, String)
-    /// Deletes an earlier message.
-    case deletion(MessageID)
+    /// Deletes an earlier message. An admin names the member who has written it.
+    case deletion(MessageID, author: String? = nil)
     /// Reacts to an earlier message; an empty text takes the reaction back.
     case reaction(MessageID, String)
     /// The lifetime of later messages in seconds; 0 for no limit.
@@ -34,6 +34,14 @@ public enum Content: Equatable, Sendable {
     case fileRequest(FileID)
     /// The file can be loaded again, or is lost.
     case fileAnswer(FileID, isThere: Bool)
+    /// Asks own devices, or a conversation, for files that the nodes no longer have.
+    case wantedFiles([FileWish])
+    /// These files can be loaded again.
+    case suppliedFiles([FileID])
+    /// Another own device offers its history. The head lists the parts, once they are uploaded.
+    case transfer(id: [UInt8], head: SharedFile?)
+    /// Answers that offer.
+    case transferReport(TransferReport)
     /// Asks for messages that could not be read.
     case resend([MessageID])
     /// A message once more, and its recipient; `nil` if it is gone.
@@ -90,6 +98,7 @@ public enum Content: Equatable, Sendable {
         switch self {
         case .answer, .groupKeys, .verified, .lifetimes, .fileRequest, .fileAnswer, .resend, .resent: true
         case .latestRequest, .latestAnswer, .lostIdentities, .secondTurn, .blocks, .received: true
+        case .wantedFiles, .suppliedFiles, .transfer, .transferReport: true
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .unknown: false
         }
     }
@@ -107,9 +116,19 @@ public enum Content: Equatable, Sendable {
     var isForWholeGroup: Bool {
         switch self {
         case .erasure, .groupKeys, .verified, .lostIdentities, .resend, .resent, .latestRequest, .latestAnswer: false
-        case .blocks, .received: false
+        case .blocks, .received, .transfer, .transferReport: false
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .unknown: true
-        case .answer, .lifetimes, .fileRequest, .fileAnswer, .secondTurn: true
+        case .answer, .lifetimes, .fileRequest, .fileAnswer, .secondTurn, .wantedFiles, .suppliedFiles: true
+        }
+    }
+
+    /// Whether it counts from a writer who is no linked device of the reader's account.
+    func isObeyed(fromOwnAccount isOwn: Bool) -> Bool {
+        switch self {
+        case .blocks, .received, .transfer, .transferReport: false
+        // What is resent would count as the content of the device that wrote the unread message.
+        case .resent, .wantedFiles, .suppliedFiles: !isOwn
+        default: true
         }
     }
 

@@ -44,6 +44,7 @@ final class ChatSession {
     func run(peerName: String?, linger: Duration) async throws {
         defer { view.close() }
         view.show(status)
+        await KeptFiles(of: client).start()
         if let peerName { try await talk(to: try await conversation(named: peerName)) }
         try await showStart()
         let (lines, queue) = AsyncStream.makeStream(of: String.self)
@@ -57,6 +58,7 @@ final class ChatSession {
         let tasks = [
             start { try await self.readEvents() },
             start { try await AccountWarnings(of: self.client).show(in: self) },
+            start { try await KeepingNotes(self).run() },
             start { if await self.readInput(into: queue) { end.finish() } },
             start {
                 for await line in lines {

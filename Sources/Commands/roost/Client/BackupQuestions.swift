@@ -85,7 +85,8 @@ struct BackupQuestions {
         }
         for backup in closed { Output.warning("This code does not open the backup of device \(backup.id).") }
         return (
-            "Messages taken over: \(taken.messages)\(taken.isDamaged ? ", without the damaged parts" : "").",
+            "Messages taken over: \(taken.messages)\(taken.isDamaged ? ", without the damaged parts" : "")."
+                + taken.unsavedWords,
             !closed.contains { $0.device == nil || $0.needsEarlierCode }
         )
     }

@@ -281,25 +281,33 @@ extension RoostClient.BackupStatus {
         let files: String =
             filesLeftOut > 0 ? " Files that had expired, were lost or did not fit: \(filesLeftOut)." : ""
         return "\(time) Your backups use \(bytes >> 20) of \(bytesMax >> 20) MiB.\(files)"
+            + (bytes > bytesMax / 10 * 9 ? " That is nearly all: ask the operators for more room." : "")
     }
 }
 
 extension RoostClient.Recovery {
+    /// A further line, or nothing.
+    var unsavedWords: String {
+        unsavedFiles == 0 ? "" : "\nFiles that were not in the backup: \(unsavedFiles). Others may still have them."
+    }
+
     fileprivate var words: String {
         guard let savedAt else { return "Your account is back, but the server has no usable backup of your chats." }
         return """
             Your account is back. Messages restored: \(messages)\(isDamaged ? ", without the damaged parts" : "").
             The backup is from \(savedAt.words). If you chatted much later, the server has given you an older one.
-            """
+            """ + unsavedWords
     }
 }
 
 extension RoostClient {
     /// Saves the backup at the end of a command. A failure does not change the command's result.
     func backUpBeforeExit() async {
-        guard hasRecoveryCode, case .online = connection else { return }
+        guard hasRecoveryCode else { return }
         do {
-            _ = try await withTimeout(.seconds(10)) { try await self.backUp() }
+            if case .online = connection { _ = try await withTimeout(.seconds(10)) { try await self.backUp() } }
+            let lacking: Int = try await KeptFiles(of: self).lackingInBackup()
+            if lacking > 0 { Output.warning(KeptFiles.lacking(lacking)) }
         } catch {
             Output.warning("the backup was not saved: \(ChatFailure(error.withAdvice))")
         }

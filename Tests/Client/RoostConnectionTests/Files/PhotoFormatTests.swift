@@ -94,15 +94,60 @@ import Testing
         }
     }
 
+    private static func gif(hasMetadata: Bool) -> [UInt8] {
+        func addition(_ kind: UInt8, _ pieces: [UInt8]...) -> [UInt8] {
+            join([0x21, kind], pieces.flatMap { [UInt8($0.count)] + $0 }, [0])
+        }
+        let comments = hasMetadata ? join(addition(0xFE, secret), addition(0xFF, text("XMP DataXMP"), secret)) : []
+        return join(
+            text("GIF89a"), [1, 0, 1, 0, 0x80, 0, 0], [1, 2, 3, 4, 5, 6],
+            addition(0xFF, text("NETSCAPE2.0"), [1, 0, 0]),
+            comments, addition(0xF9, [0, 9, 0, 0]), [0x2C, 0, 0, 0, 0, 1, 0, 1, 0, 0, 2, 2, 0x44, 1, 0], comments,
+            [0x3B], hasMetadata ? secret : [])
+    }
+
+    /// A recorder leaves the lengths of the segment and of its clusters open.
+    private static func webM(trackType: UInt8 = 1) -> [UInt8] {
+        func element(_ id: [UInt8], _ content: [UInt8]) -> [UInt8] { join(id, [0x80 | UInt8(content.count)], content) }
+        let track = join(element([0x83], [trackType]), element([0x53, 0x6E], secret), element([0x86], text("V_VP8")))
+        return join(
+            element([0x1A, 0x45, 0xDF, 0xA3], text("webm")), [0x18, 0x53, 0x80, 0x67, 0xFF],
+            element([0x15, 0x49, 0xA9, 0x66], element([0x7B, 0xA9], secret)),
+            element([0x16, 0x54, 0xAE, 0x6B], element([0xAE], track)), [0x1F, 0x43, 0xB6, 0x75, 0xFF],
+            element([0xA3], text("pictures")), element([0x12, 0x54, 0xC3, 0x67], secret))
+    }
+
+    @Test func `a GIF keeps its pictures, their times and its rounds`() {
+        let original = Self.gif(hasMetadata: true)
+        #expect(PhotoFormat(head: original)?.cleaned(original) == Self.gif(hasMetadata: false))
+    }
+
+    @Test func `a WebM video loses its title and its tags, and is refused with subtitles`() throws {
+        let original = Self.webM()
+        let cleaned = try #require(PhotoFormat(head: original)?.cleaned(original))
+        #expect(!cleaned.contains(Self.secret) && cleaned.count == original.count)
+        for kept in ["V_VP8", "pictures"] { #expect(cleaned.ranges(of: kept.utf8) == original.ranges(of: kept.utf8)) }
+        #expect(PhotoFormat.matroska.cleaned(Self.webM(trackType: 17)) == nil)
+    }
+
+    @Test func `a fuzzed GIF, WebM or WAV file hardly grows, and a second cleaning finds nothing`() throws {
+        let wave = Self.text("RIFF\0\0\0\0WAVEfmt \u{2}\0\0\0abLIST\u{1}\0\0\0x\0data\u{4}\0\0\0ding")
+        for number in TestSize.sample(0..<14_000) {
+            let input = Mutator.variant(number, of: [Self.gif(hasMetadata: true), Self.webM(), wave])
+            guard let format = PhotoFormat(head: input), let cleaned = format.cleaned(input) else { continue }
+            try #require(cleaned.count <= input.count + 1 && format.cleaned(cleaned) == cleaned, "variant \(number)")
+        }
+    }
+
     @Test func `the flags of an empty WebP header are not written into the next chunk`() {
         #expect(PhotoFormat.webP.cleaned(Self.text("RIFF\u{14}\0\0\0WEBPVP8X\0\0\0\0VP8 \0\0\0\0")) == nil)
     }
 
     @Test func `other photos and videos are known, so that the sender can be warned`() {
-        for head in ["\0\0\0\u{18}ftypcrx ", "\0\0\0\u{8}wide", "II*\0", "MM\0*"] {
+        for head in ["\0\0\0\u{18}ftypcrx ", "\0\0\0\u{8}wide", "II*\0", "MM\0*", "RIFF\0\0\0\0AVI ", "FLV\u{1}"] {
             #expect(PhotoFormat(head: Self.text(head)) == .other)
         }
-        for head in ["", "%PDF-1.7", "The wide sea", "RIFF\0\0\0\0WAVE", "\0\0\0\u{18}ftypM4A "] {
+        for head in ["", "%PDF-1.7", "The wide sea", "Get free eggs", String(repeating: "Good ", count: 100)] {
             #expect(PhotoFormat(head: Self.text(head)) == nil)
         }
     }

@@ -118,7 +118,10 @@ import Testing
             .text("\"\\\u{1F600}\n"), .text("", marks), .file(file, marks), .edit(id, "x"), .deletion(id),
             .reaction(id, "👍"), .lifetime(0), .erasure(), .answer, .groupKeys(keys), .fileRequest(file.id),
             .fileAnswer(file.id, isThere: true), .fileAnswer(file.id, isThere: false), .resend([id]),
-            .resent(id, [1, 2, 3], to: Address(group: 7)), .resent(id, nil),
+            .resent(id, [1, 2, 3], to: Address(group: 7)), .resent(id, nil), .deletion(id, author: "bob"),
+            .wantedFiles([FileWish(file.id), FileWish(for: file, by: .test("bob"))]), .suppliedFiles([file.id]),
+            .transfer(id: id.bytes, head: nil), .transfer(id: id.bytes, head: file),
+            .transferReport(TransferReport(id: id.bytes, messages: .max, files: 0, state: "done")),
         ]
         for content in contents { #expect(Content(try content.json()) == content) }
         for tooLong: Content in [.text(String(repeating: "x", count: 65_537)), .lifetime(.max), .unknown] {

@@ -69,6 +69,11 @@ extension FileExchange {
         (wanted[index].isWaitingForSender, wanted[index].isSenderGone) = (false, true)
     }
 
+    /// Another device has uploaded a file again.
+    package mutating func supplied(_ id: FileID) {
+        for index in wanted.indices where wanted[index].file.id == id { wanted[index].isWaitingForSender = false }
+    }
+
     /// The sender of a file has uploaded it again, or no longer has it.
     public mutating func answered(_ id: FileID, by author: String, isThere: Bool) -> [Action] {
         func isMeant(_ file: WantedFile) -> Bool {

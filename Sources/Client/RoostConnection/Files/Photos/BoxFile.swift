@@ -1,4 +1,4 @@
-/// An MP4, MOV, HEIC or AVIF file.
+/// An MP4, M4A, MOV, HEIC or AVIF file.
 ///
 /// Its parts point at each other, so each keeps its place. Cleaning begins with zeros, and copies what is needed.
 struct BoxFile {
@@ -6,7 +6,7 @@ struct BoxFile {
     static let partsMax: Int = 1 << 20
     /// Raw pictures have boxes too, and need those that are unknown here.
     private static let brands: [String] = [
-        "qt  ", "iso", "mp4", "avc1", "M4V", "3g", "XAVC", "MSNV", "hei", "hev", "mif", "msf1", "avi",
+        "qt  ", "iso", "mp4", "avc1", "M4V", "M4A", "3g", "XAVC", "MSNV", "hei", "hev", "mif", "msf1", "avi",
     ]
     /// Fragments, encryption and a compressed index.
     private static let refused: Set<String> = ["moof", "mvex", "pssh", "cmov"]
@@ -23,7 +23,7 @@ struct BoxFile {
     /// The contents of the boxes for pictures and sound, and what is needed of them.
     private var stores: [Range<Int>] = []
     private var needed: [Range<Int>] = []
-    private var hasPictures: Bool = false
+    private var hasMedia: Bool = false
 
     static func hasKnownBrand(_ head: [UInt8]) -> Bool { brands.contains { head.has("ftyp" + $0, at: 4) } }
 
@@ -35,7 +35,7 @@ struct BoxFile {
         } catch {
             return nil
         }
-        return cleaning.hasPictures ? cleaning.output : nil
+        return cleaning.hasMedia ? cleaning.output : nil
     }
 
     private mutating func open(_ parent: Box, after skipped: Int = 0) throws(Box.Refusal) {
@@ -79,7 +79,7 @@ struct BoxFile {
         try open(meta, after: 4)
         for type in items.recordTypes { markAsFree(type) }
         needed += items.extents
-        if !items.extents.isEmpty { hasPictures = true }
+        if !items.extents.isEmpty { hasMedia = true }
         return true
     }
 
@@ -89,7 +89,7 @@ struct BoxFile {
         try open(box)
         for name in track.names { output.replaceSubrange(name, with: repeatElement(0, count: name.count)) }
         needed += try track.chunks(atMost: BoxFile.partsMax - needed.count)
-        if track.hasPictures { hasPictures = true }
+        hasMedia = true
         return true
     }
 

@@ -2,16 +2,27 @@
 ///
 /// Pure. Cleaning keeps only the parts that are known to be needed for showing the picture, and changes no pixel.
 package enum PhotoFormat: Sendable {
-    case jpeg, png, webP
-    /// HEIC, AVIF, MP4 and MOV.
+    case jpeg, png, webP, gif, wave
+    /// WebM and MKV.
+    case matroska
+    /// HEIC, AVIF, MP4, M4A and MOV.
     case boxes
-    /// JPEG XL, TIFF, raw pictures, and videos of an unknown brand or of none.
+    /// JPEG XL, TIFF, raw pictures, AVI, the streams of MPEG, and videos of an unknown brand or of none.
     case other
 
     /// How many bytes tell the format.
-    package static let headBytes = 16
+    package static let headBytes = 400
 
-    /// The format of a file that begins with these bytes; `nil` if it is no photo and no video.
+    /// TIFF and raw pictures, Photoshop, Flash, and the program streams of MPEG.
+    private static let otherHeads: [[UInt8]] =
+        [
+            "II*\0", "MM\0*", "II+\0", "MM\0+", "IIRO", "IIRS", "IIU\0", "II\u{1A}\0", "FUJIFILMCCD-RAW", "FOVb",
+            "\0MRM",
+            "8BPS\0", "FLV\u{1}",
+        ].map { (text: String) -> [UInt8] in Array(text.utf8) }
+        + [[0, 0, 1, 0xBA], [0x30, 0x26, 0xB2, 0x75]]
+
+    /// The format of a file that begins with these bytes; `nil` if it is no photo, video or recording.
     package init?(head: [UInt8]) {
         if head.starts(with: [0xFF, 0xD8, 0xFF]) {
             self = .jpeg
@@ -21,13 +32,27 @@ package enum PhotoFormat: Sendable {
             self = .webP
         } else if BoxFile.hasKnownBrand(head) {
             self = .boxes
-        } else if head.has("ftyp", at: 4) && !head.has("M4A ", at: 8) || head.has("JXL ", at: 4)
-            || ["II*\0", "MM\0*", "IIRO", "IIU\0", "FUJIFILMCCD-RAW"].contains(where: { head.has($0, at: 0) })
-            || ["moov", "mdat", "pnot"].contains(where: { head.has($0, at: 4) }) || head.has("\0\0\0\u{8}wide", at: 0)
-        {
+        } else if head.has("GIF87a", at: 0) || head.has("GIF89a", at: 0) {
+            self = .gif
+        } else if head.has("RIFF", at: 0), head.has("WAVE", at: 8) {
+            self = .wave
+        } else if head.starts(with: MatroskaFile.signature) {
+            self = .matroska
+        } else if PhotoFormat.isOther(head) {
             self = .other
         } else {
             return nil
+        }
+    }
+
+    private static func isOther(_ head: [UInt8]) -> Bool {
+        if otherHeads.contains(where: { head.starts(with: $0) }) { return true }
+        if head.has("RIFF", at: 0), head.has("AVI ", at: 8) { return true }
+        if ["ftyp", "JXL ", "moov", "mdat", "pnot"].contains(where: { head.has($0, at: 4) }) { return true }
+        if head.first == 0, ["wide", "free", "skip", "jP  "].contains(where: { head.has($0, at: 4) }) { return true }
+        // Three packets of a transport stream. A camcorder puts four bytes before each.
+        return [[0, 188, 376], [4, 196, 388]].contains { (places: [Int]) -> Bool in
+            places.allSatisfy { head.number(at: $0, bytes: 2).map { $0 & 0xFFB0 == 0x4700 } ?? false }
         }
     }
 
@@ -37,6 +62,9 @@ package enum PhotoFormat: Sendable {
         case .jpeg: JPEGFile.cleaned(bytes)
         case .png: PNGFile.cleaned(bytes)
         case .webP: WebPFile.cleaned(bytes)
+        case .gif: GIFFile.cleaned(bytes)
+        case .wave: WaveFile.cleaned(bytes)
+        case .matroska: MatroskaFile.cleaned(bytes)
         case .boxes: BoxFile.cleaned(bytes)
         case .other: nil
         }

@@ -32,7 +32,7 @@ enum WebPFile {
         return chunks.isEmpty ? nil : chunk("RIFF", Array("WEBP".utf8) + chunks)
     }
 
-    private static func chunk(_ type: String, _ content: [UInt8]) -> [UInt8] {
+    static func chunk(_ type: String, _ content: [UInt8]) -> [UInt8] {
         var bytes = Array(type.utf8)
         bytes += [UInt8](bigEndian: content.count, bytes: 4).reversed()
         bytes += content

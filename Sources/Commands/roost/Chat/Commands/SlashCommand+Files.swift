@@ -26,8 +26,12 @@ extension SlashCommand {
                 }
             },
             SlashCommand("/voice FILE", "send a 16-bit WAV file as a voice message") { chat, arguments in
-                let upload = try await chat.client.sendVoice(at: arguments.path(), to: chat.currentConversation())
-                chat.note("sending \(upload.name)")
+                let (file, conversation) = (try arguments.path(), try chat.currentConversation())
+                try await chat.withoutMetadata(file) { isRemoved in
+                    let upload = try await chat.client.sendVoice(
+                        at: file, to: conversation, removingMetadata: isRemoved)
+                    chat.note("sending \(upload.name)")
+                }
             },
             SlashCommand("/pause", "stop sending and saving files") { chat, _ in
                 await chat.client.pauseTransfers()

@@ -21,6 +21,12 @@ extension SlashCommand {
                 try await chat.client.deleteLocally(message.id)
                 chat.note("#\(message.id) is deleted on this device only")
             },
+            SlashCommand("/delete-for-all #N", "as an admin: delete a member's message") { chat, arguments in
+                let message = try await chat.message(arguments.number() as Int64, isOwn: false)
+                try await chat.confirm("This deletes #\(message.id) of \(message.author) for everybody.") {
+                    try await Moderation.delete(message.id, by: chat.client)
+                }
+            },
             SlashCommand("/again [#N]", "send message N or your last again, if it has failed") { chat, arguments in
                 let message = try await chat.message(arguments.isEmpty ? nil : arguments.number() as Int64, isOwn: true)
                 try await chat.client.sendAgain(message.id)

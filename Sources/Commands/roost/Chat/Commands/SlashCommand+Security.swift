@@ -40,6 +40,9 @@ extension SlashCommand {
                 await chat.nameLostBackups(remedy: "first run: roost recovery take-over") {
                     DeviceID(device).isRecoveryCode || $0.id == device && $0.needsEarlierCode
                 }
+                if !DeviceID(device).isRecoveryCode {
+                    chat.note("A removed device supplies no files. It may have the last copy of some: see /storage.")
+                }
                 chat.askForPassword { password in
                     try await chat.client.removeDevice(device, password: password)
                     chat.note("device \(device) is removed: it cannot read new messages")
@@ -84,13 +87,8 @@ extension SlashCommand {
                 if isLast {
                     let need: String = await chat.client.hasRecoveryCode ? "your recovery code" : "a new identity"
                     chat.note("This is your last device: you will need \(need). /quit keeps your keys.")
-                } else {
-                    do {
-                        try await chat.client.backUp()
-                    } catch {
-                        chat.note("The backup was not saved: \(error.withAdvice)")
-                    }
                 }
+                try await chat.nameLastCopies(isLastDevice: isLast)
                 await chat.nameLostBackups(remedy: "first confirm or replace the code: see roost recovery") {
                     $0.device?.isCurrent == true && $0.needsEarlierCode
                 }
@@ -119,6 +117,25 @@ extension ChatSession {
         note("Type yes to continue.")
         answer = { [self] in
             if ["yes", "y"].contains($0.lowercased()) { try await step() } else { note("cancelled") }
+        }
+    }
+
+    /// Saves the backup before a logout, and says what is not known to be anywhere else.
+    fileprivate func nameLastCopies(isLastDevice: Bool) async throws {
+        let kept: KeptFiles = KeptFiles(of: client)
+        let copies: KeptFiles.Share = try await kept.usage().total
+        var isSaved: Bool = await client.hasRecoveryCode
+        do {
+            try await client.backUp(checkingFiles: copies.files > 0)
+        } catch {
+            note("The backup was not saved: \(error.withAdvice)")
+            isSaved = false
+        }
+        let lacking: Int = try await kept.lackingInBackup()
+        if lacking > 0 { note(KeptFiles.lacking(lacking)) }
+        if !isSaved, !isLastDevice { note("Your other devices may lack the older messages.") }
+        if copies.files > 0, !isSaved || lacking > 0 {
+            note("This device has \(copies.words). \(KeptFiles.lastCopies)")
         }
     }
 

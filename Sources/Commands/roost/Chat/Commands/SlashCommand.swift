@@ -7,8 +7,8 @@ struct SlashCommand {
     private let action: @MainActor (ChatSession, inout CommandArguments) async throws -> Void
 
     private static let topics: KeyValuePairs = [
-        "basics": basics, "messages": messages + polls, "files": files, "groups": groups, "people": people,
-        "security": security,
+        "basics": basics, "messages": messages + polls, "files": files + storage, "groups": groups,
+        "people": people, "security": security,
     ]
 
     init(

@@ -39,8 +39,15 @@ struct SendCommand: AsyncParsableCommand {
     @Option(help: "A file to send. Repeat the option for more.", completion: .file())
     var file: [String] = []
 
-    @Flag(help: "Remove the place, the time and the camera from photos and videos. Refuse those that would keep them.")
+    @Flag(
+        help: """
+            Remove the place, the time and the camera from photos and videos. Refuse those that would keep them. \
+            (default for a command that is typed in a terminal)
+            """)
     var stripMetadata = false
+
+    @Flag(help: "Send files byte for byte. (default in a script, with a warning if that may tell a place)")
+    var keepMetadata: Bool = false
 
     @Option(help: "Seconds to wait until everything is sent.")
     var timeout: UInt32 = 30
@@ -55,10 +62,14 @@ struct SendCommand: AsyncParsableCommand {
 
     func run() async throws {
         let paths = SendInput.paths(file)
+        guard !stripMetadata || !keepMetadata else {
+            throw ValidationError("choose --strip-metadata or --keep-metadata")
+        }
         let text = try message()
         try await ChatFailure.escaping {
+            let isCleaned: Bool = stripMetadata || !keepMetadata && MetadataDefault.removes(from: paths)
             let batch = try RoostClient.Batch(
-                to: Typed.nameOrText(recipient), text: text, files: paths.map(\.shown), removesMetadata: stripMetadata)
+                to: Typed.nameOrText(recipient), text: text, files: paths.map(\.shown), removesMetadata: isCleaned)
             let directory = try await options.directory(of: user)
             let (entry, lock) = try keep(batch, files: paths.map(\.bytes), in: directory)
             defer { lock.release() }

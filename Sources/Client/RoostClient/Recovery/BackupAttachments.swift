@@ -1,0 +1,55 @@
+import RoostConnection
+import RoostFiles
+
+/// Puts the files of the saved messages into a backup. What the nodes no longer have comes from this device's copies.
+enum BackupAttachments {
+    /// The messages must not wait for many uploads, unless the person does.
+    private static let uploadsMax: Int = 100
+
+    /// `files` has the oldest first, and the latest get the room. `keep` asks the nodes to take some.
+    static func save(
+        _ files: [String], after state: BackupState, isThorough: Bool, of client: isolated RoostClient,
+        keep: ([String]) async throws -> Unkept
+    ) async throws -> BackupState {
+        let shelf: FileShelf = FileKeeper.shelf(of: client)
+        func hasCopy(_ name: String) -> Bool { FileID(name).map(shelf.has) ?? false }
+        let returned: Set<String> = state.leftOut.subtracting(state.unsaved ?? []).filter(hasCopy)
+        var seen: Set<String> = state.attachments.subtracting(returned)
+        let open: [String] = files.reversed().filter { seen.insert($0).inserted }
+        let first: Unkept = try await keep(open)
+        var (unsaved, lost): (Set<String>, Set<String>) = (Set(first.full), Set(first.missing.filter { !hasCopy($0) }))
+        var (waiting, uploads): (Set<String>, Int) = ([], 0)
+        for name in first.missing where !lost.contains(name) {
+            // A full backup would refuse a file after its upload.
+            if !unsaved.isEmpty {
+                unsaved.insert(name)
+            } else if uploads >= uploadsMax, !isThorough {
+                waiting.insert(name)
+            } else if try await upload(name, client) {
+                uploads += 1
+                let second: Unkept = try await keep([name])
+                unsaved.formUnion(second.missing + second.full)
+            } else if hasCopy(name) {
+                unsaved.insert(name)
+            } else {
+                lost.insert(name)
+            }
+        }
+        unsaved.formUnion(waiting.union((state.unsaved ?? []).subtracting(open).intersection(files)))
+        var next: BackupState = state
+        next.attachments = Set(files).subtracting(waiting)
+        next.leftOut = state.leftOut.subtracting(open).intersection(files).union(lost).union(unsaved)
+        next.unsaved = unsaved.isEmpty ? nil : unsaved
+        return next
+    }
+
+    /// A file that the nodes refuse must not hold up the messages.
+    private static func upload(_ name: String, _ client: isolated RoostClient) async throws -> Bool {
+        guard let id = FileID(name), let file = try client.read({ try FileLedger($0).file(id) }) else { return false }
+        do {
+            return try await FileSupplier.upload(file, days: 1, client)
+        } catch TransferFailure.refused {
+            return false
+        }
+    }
+}

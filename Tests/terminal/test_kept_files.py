@@ -1,0 +1,256 @@
+"""The chat keeps the files that it gets, gives them to others, and says what it would lose."""
+
+import contextlib
+import os
+import re
+import sqlite3
+
+import pytest
+
+from harness import nodes, people
+from harness.http_client import request
+from harness.operating import finish
+from harness.waiting import PATIENCE, wait_for
+
+PASSWORD = "correct horse"
+
+
+class Family(contextlib.ExitStack):
+    """A device is named after its user, and perhaps a word behind a dash."""
+
+    def __init__(self, roost, node, folder):
+        super().__init__()
+        self.roost, self.node, self.folder = roost, node, folder
+
+    def chat(self, device, *lines, registers=True):
+        (self.folder / device).mkdir(exist_ok=True)
+        name = device.split("-")[0]
+        chat = self.enter_context(people.Chat(self.roost, self.folder / device, name, self.node, registers))
+        chat.enter(*lines)
+        return chat
+
+    def join(self, device, *lines):
+        chat = self.chat(device, *lines)
+        chat.prints("connected to")
+        return chat
+
+    def link(self, device, old, *lines):
+        new = self.chat(device, registers=False)
+        old.enter(find(new, "(/add-device .*)\n"))
+        new.prints("this device is linked")
+        new.enter(*lines, "/status")
+        return new
+
+    def run(self, device, *words, typed=""):
+        name = device.split("-")[0]
+        variables = {**os.environ, "XDG_STATE_HOME": str(self.folder / device / name), "ROOST_PASSWORD": PASSWORD}
+        result = finish(self.roost, *words, "--user", name, "--node", self.node.url, env=variables, input=typed)
+        return result.stdout + result.stderr
+
+    def file(self, name, size=5000):
+        return nodes.random_file(self.folder, size).rename(self.folder / name)
+
+    def copies(self, device):
+        return sorted(path for path in (self.folder / device).glob("*/roost/*/files/*") if path.name[0] != ".")
+
+    def keeps(self, device, count):
+        wait_for(f"{count} copies on {device}", lambda: len(self.copies(device)) == count)
+        return self.copies(device)
+
+    def expire(self, uploader, *copies):
+        token = request("POST", f"{self.node.url}/v1/sessions", {"name": uploader, "password": PASSWORD}).ok().json()
+        for copy in copies:
+            request("DELETE", f"{self.node.url}/v1/media/{copy.name}", token=token["token"]).ok()
+            wait_for("the end of the file", lambda name=copy.name: not nodes.copies([self.node], name))
+
+    def save(self, chat, name):
+        """Returns the bytes."""
+        target = self.folder / f"saved-{len(list(self.folder.iterdir()))}"
+        chat.enter(f"/save {number_of(chat, name)} {target}")
+        chat.prints(f"is saved as {target}")
+        return target.read_bytes()
+
+
+def find(chat, pattern):
+    return wait_for(pattern, lambda: re.search(pattern, chat.output.read_text()))[1]
+
+
+def number_of(chat, name):
+    return find(chat, rf"\[(\d+)\] {name}")
+
+
+def leave(chat):
+    chat.process.stdin.close()
+    assert chat.process.wait() == 0
+
+
+@pytest.fixture
+def family(start_cluster, roost, tmp_path):
+    with Family(roost, start_cluster(1, ["--media-backup-mib", "1"], slots=8).nodes[0], tmp_path) as started:
+        yield started
+
+
+def test_a_copy_opens_without_the_nodes_and_goes_with_its_message(family):
+    bob, plan = family.join("bob"), family.file("plan", 1_200_000)
+    family.run("robot", "listen", "--count", 0, "--register")
+    alice = family.join("alice", "/to robot", f"/send {family.file('other')}", "/to bob", f"/send {plan}")
+    [copy] = family.keeps("bob", 1)
+    assert plan.read_bytes()[:32] not in copy.read_bytes()
+    family.run("robot", "listen", "--count", 1)
+    assert not family.copies("robot")
+
+    alice.enter(f"/send {family.file('regret')}")
+    family.keeps("bob", 2)
+    alice.enter(f"/delete #{number_of(alice, 'regret')}", "/disappear 1h", f"/send {family.file('brief')}")
+    bob.prints("] brief")
+    assert family.keeps("bob", 1) == [copy]
+    family.keeps("alice", 2)
+    alice.enter("/logout")
+    alice.prints("This device has 2 files")
+    family.keeps("alice", 0)
+
+    family.node.kill()
+    leave(bob)
+    bob = family.chat("bob", "/to alice", "/history", registers=False)
+    assert family.save(bob, "plan") == plan.read_bytes()
+
+
+def test_the_person_sees_sets_and_frees_the_room(family):
+    bob = family.join("bob", "/storage 8K", "/to alice")
+    bob.prints("0 files, 0 B of 8.0 KiB")
+    alice = family.join("alice", "/to bob", f"/send {family.file('first')}")
+    first = family.keeps("bob", 1)
+    alice.enter(f"/send {family.file('second')}")
+    bob.prints("no room for more files")
+    bob.enter("/storage")
+    bob.prints("alice: 1 file, 5.0 KiB\n* files without a copy so far: 1")
+    bob.enter("/storage 1M")
+    family.keeps("bob", 2)
+    bob.enter("/free")
+    bob.prints("may be the last copies")
+    family.keeps("bob", 0)
+
+    leave(bob)
+    bob = family.chat("bob", registers=False)
+    alice.enter(f"/send {family.file('third')}")
+    assert family.keeps("bob", 1) != first
+    bob.enter("/storage")
+    bob.prints("1 file, 5.0 KiB of 1.0 MiB")
+
+
+@pytest.mark.parametrize("presence", ["everyone", "nobody"])
+def test_a_member_supplies_what_the_sender_has_lost(family, presence):
+    bob, carol = family.join("bob", "/storage 0"), family.join("carol")
+    token = request("POST", f"{family.node.url}/v1/sessions", {"name": "carol", "password": PASSWORD}).ok().json()
+    request("PATCH", f"{family.node.url}/v1/me", {"privacy": {"presence": presence}}, token=token["token"]).ok()
+    plan = family.file("plan")
+    content = plan.read_bytes()
+    family.join("alice", "/storage 0", "/group hens bob carol", f"/send {plan}", "/admins-only on")
+    [copy] = family.keeps("carol", 1)
+    bob.prints("Only admins can write")
+    family.expire("alice", copy)
+    plan.unlink()
+    bob.enter(f"/save {number_of(bob, 'plan')} {family.folder}")
+    bob.prints("alice no longer has it. Other devices of this conversation are asked")
+    if presence == "nobody":
+        # It would be stored before this arrives.
+        bob.enter("/react 👍")
+        carol.prints("👍 bob")
+        wait_for("the end of the chore", lambda: "supply ~" not in settings(family, "carol"))
+        assert not nodes.copies([family.node], copy.name)
+    else:
+        wait_for("the upload", lambda: nodes.copies([family.node], copy.name))
+        assert family.save(bob, "plan") == content
+    assert "newer app" not in bob.output.read_text() + carol.output.read_text()
+
+
+def settings(family, device):
+    [path] = (family.folder / device).glob("*/roost/*/roost.sqlite")
+    with contextlib.closing(sqlite3.connect(path, PATIENCE)) as database:
+        return " ".join(name for [name] in database.execute("SELECT name FROM setting"))
+
+
+def test_own_devices_supply_each_other_and_answer_for_the_sending_one(family):
+    bob, phone = family.join("bob", "/storage 0"), family.join("alice-phone")
+    laptop, tablet = family.link("alice-laptop", phone), family.link("alice-tablet", phone, "/storage 0")
+    tablet.prints("copies on this device")
+    plan = family.file("plan")
+    phone.enter("/to bob", f"/send {plan}")
+    [copy] = family.keeps("alice-laptop", 1)
+    leave(phone)
+    family.expire("alice", copy)
+    assert family.save(bob, "plan") == plan.read_bytes()
+    laptop.prints("sending plan to the servers again, for bob")
+
+    family.expire("alice", copy)
+    tablet.enter("/storage 1M")
+    assert family.keeps("alice-tablet", 1)[0].read_bytes() == copy.read_bytes()
+
+
+def test_a_damaged_copy_is_replaced_by_the_file_of_the_nodes(family):
+    bob, plan = family.join("bob"), family.file("plan")
+    family.join("alice", "/to bob", f"/send {plan}")
+    [copy] = family.keeps("bob", 1)
+    whole = copy.read_bytes()
+    copy.write_bytes(whole[:-1])
+    assert family.save(bob, "plan") == plan.read_bytes()
+    assert not copy.exists() or copy.read_bytes() == whole
+
+
+def test_a_backup_takes_expired_files_from_their_copies_and_says_what_it_lacks(family):
+    bob, old = family.join("bob"), family.file("old")
+    alice = family.join("alice", "/to bob", f"/send {old}")
+    family.expire("alice", *family.keeps("bob", 1))
+    leave(bob)
+    made = family.run("bob", "recovery", "new")
+    assert "lacks" not in made
+
+    bob = family.chat("bob", registers=False)
+    alice.enter(f"/send {family.file('large', 1_200_000)}")
+    family.keeps("bob", 2)
+    leave(alice)
+    leave(bob)
+    assert "Your backup lacks 1 file" in family.run("bob", "recovery", "save")
+    bob = family.chat("bob", "/logout", registers=False)
+    bob.prints("This device has 2 files")
+    leave(bob)
+
+    assert "not in the backup: 1." in family.run("bob-new", "recovery", "use", typed=made.splitlines()[0])
+    assert family.save(family.chat("bob-new", "/to alice", "/history", registers=False), "old") == old.read_bytes()
+
+
+def test_an_export_has_the_files_and_names_the_missing_ones(family):
+    bob, plan, folder = family.join("bob", "/storage 8K"), family.file("plan"), family.folder / "export"
+    alice = family.join("alice", "/to bob", f"/send {plan}")
+    family.keeps("bob", 1)
+    alice.enter(f"/send {family.file('lost')}")
+    family.expire("alice", *family.keeps("alice", 2))
+    alice.enter(f"/send {family.file('fresh')}")
+    bob.prints("] fresh")
+    bob.enter("/to alice", "/reply #1 Good\x1b[2J\u2028plan")
+    bob.prints("read alice<")
+    bob.enter("/disappear 1h", "Secret", f"/export {folder}")
+    bob.prints("5 lines and 2 of 3 files")
+    text = (folder / "chat.txt").read_text()
+    assert [line.split("] ", 1)[-1] for line in text.splitlines()[:5]] == [
+        "alice: <files/1 plan>", "alice: <missing: lost>", "alice: <files/3 fresh>", "bob: Good\ufffd[2J",
+        "  | plan [answers alice: plan]"]
+    assert "Secret" not in text and (folder / "files/1 plan").read_bytes() == plan.read_bytes()
+    bob.enter(f"/export {folder}")
+    bob.prints("cannot export to")
+    assert (folder / "chat.txt").read_text() == text
+
+
+def test_an_admin_deletes_the_file_of_a_member_for_everybody(family):
+    bob, carol = family.join("bob"), family.join("carol")
+    alice = family.join("alice", "/group hens bob carol", "Welcome")
+    bob.prints("Welcome")
+    bob.enter("/to hens", f"/send {family.file('spam')}")
+    [copy] = family.keeps("carol", 1)
+    carol.enter(f"/delete-for-all #{number_of(carol, 'spam')}")
+    carol.prints("only an admin can delete")
+    alice.enter(f"/delete-for-all #{number_of(alice, 'spam')}")
+    for name, chat in {"alice": alice, "bob": bob, "carol": carol}.items():
+        chat.prints("deleted by an admin")
+        family.keeps(name, 0)
+    wait_for("the end of the file", lambda: not nodes.copies([family.node], copy.name))

@@ -1,0 +1,58 @@
+"""A terminal takes the history of a browser, and each supplies the other with files that have expired."""
+
+from harness import nodes
+from harness.http_client import request
+
+from . import years
+from .test_keeping import has_copies, saved, send
+from .world import PASSWORD, Terminal, same, until
+
+
+def copies(terminal):
+    return [path for path in terminal.folder.glob("roost/*/files/*") if path.name[0] != "."]
+
+
+def test_a_terminal_takes_the_history_and_the_files_of_the_browser_that_links_it(world):
+    mira, jonas = world.pair()
+    years.fill(mira, [jonas.name], 2000, 3)
+    send(mira, "plan.pdf")
+    has_copies(mira, 4)
+    years.expire(world, mira)
+
+    laptop = Terminal(world, mira.name)
+    mira.add_device(laptop.see("/add-device").split(maxsplit=2)[-1])
+    laptop.see("* all your chats have arrived. Messages: 2001 of 2001. Files: 4 of 4.")
+    mira.go("")
+    mira.see(".card", "Your other device has all your chats")
+    laptop.say(f"/to {jonas.name}")
+    laptop.say(f"/export {laptop.folder / 'export'}")
+    laptop.see("2001 lines and 4 of 4 files")
+    same(next(laptop.folder.glob("export/files/*.pdf")).read_bytes(), b"soup at eight")
+    assert "newer" not in (laptop.folder / "output").read_text()
+
+
+def test_a_terminal_and_a_browser_take_each_other_s_proof(world):
+    mira, ada = world.person("mira"), world.person("ada")
+    otto = Terminal(world, world.new_name("otto"), "--register")
+    otto.see("connected to")
+    years.load_on_demand(ada)
+    group = mira.make_group("Coop", ada, otto)
+    send(mira, "plan.pdf")
+    has_copies(mira, 1)
+    until("a copy", lambda: copies(otto))
+    years.expire(world, mira)
+    mira.page.evaluate("caches.delete('files')")
+    ada.open_chat(group)
+    ada.push("Save plan.pdf")
+    has_copies(ada, 1)
+    same(saved(ada, "plan.pdf"), b"soup at eight")
+
+    [copy] = copies(otto)
+    copy.unlink()
+    url = world.nodes[0].url
+    token = request("POST", f"{url}/v1/sessions", {"name": otto.name, "password": PASSWORD}).ok().json()["token"]
+    request("DELETE", f"{url}/v1/media/{copy.name}", token=token).ok()
+    until("no copy of the file", lambda: not nodes.copies(world.nodes, copy.name))
+    otto.say(f"/save {otto.see('plan.pdf').split('[')[1].split(']')[0]} {otto.folder}")
+    otto.see("are asked for a copy")
+    until("the copy of the browser", lambda: copies(otto))
