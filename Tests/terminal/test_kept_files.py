@@ -187,6 +187,36 @@ def test_own_devices_supply_each_other_and_answer_for_the_sending_one(family):
     assert family.keeps("alice-tablet", 1)[0].read_bytes() == copy.read_bytes()
 
 
+def test_a_history_goes_on_to_a_device_that_was_closed_and_is_full(family):
+    bob, old = family.join("bob"), family.join("alice")
+    plan = family.file("plan")
+    bob.enter("/to alice", "Early", f"/send {plan}")
+    family.expire("bob", *family.keeps("alice", 1))
+    leave(bob)
+    new = family.link("alice-new", old, "/storage 1K")
+    new.prints("copies on this device")
+    leave(new)
+    old.enter("/copy-chats 1", find(old, r"(/copy-chats \d+)\n"), "/status")
+    old.prints("1 is no other linked device")
+    old.prints("chats to device")
+    leave(old)
+    old, new = (family.chat(device, registers=False) for device in ("alice", "alice-new"))
+    old.prints("the other device is full. Messages: 2 of 2. Files: 0 of 1.")
+    new.enter("/storage 1M")
+    for chat in old, new:
+        chat.prints("* all your chats have arrived. Messages: 2 of 2. Files: 1 of 1.")
+    new.enter("/to bob", "/history")
+    new.prints("Early")
+    assert family.save(new, "plan") == plan.read_bytes()
+
+
+def test_a_logout_names_the_history_that_has_not_arrived(family):
+    old = family.join("alice", "/to alice", "Early")
+    leave(family.link("alice-new", old))
+    old.enter(find(old, r"(/copy-chats \d+)\n"), "/logout")
+    old.prints("What has not arrived is lost")
+
+
 def test_a_damaged_copy_is_replaced_by_the_file_of_the_nodes(family):
     bob, plan = family.join("bob"), family.file("plan")
     family.join("alice", "/to bob", f"/send {plan}")

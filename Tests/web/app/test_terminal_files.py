@@ -1,4 +1,4 @@
-"""A terminal takes the history of a browser, and each supplies the other with files that have expired."""
+"""A terminal and a browser give each other their history, and files that have expired."""
 
 from harness import nodes
 from harness.http_client import request
@@ -12,7 +12,7 @@ def copies(terminal):
     return [path for path in terminal.folder.glob("roost/*/files/*") if path.name[0] != "."]
 
 
-def test_a_terminal_takes_the_history_and_the_files_of_the_browser_that_links_it(world):
+def test_a_history_and_its_files_go_from_a_browser_to_a_terminal_and_on_to_a_browser(world):
     mira, jonas = world.pair()
     years.fill(mira, [jonas.name], 2000, 3)
     send(mira, "plan.pdf")
@@ -29,6 +29,15 @@ def test_a_terminal_takes_the_history_and_the_files_of_the_browser_that_links_it
     laptop.see("2001 lines and 4 of 4 files")
     same(next(laptop.folder.glob("export/files/*.pdf")).read_bytes(), b"soup at eight")
     assert "newer" not in (laptop.folder / "output").read_text()
+
+    history = years.summary(mira)
+    years.expire(world, mira)
+    mira.page.goto("about:blank")
+    phone = world.visit(mira.name).log_in()
+    laptop.say(" ".join(["/add-device", *phone.see(".digits").inner_text().split()]))
+    laptop.say(laptop.see("/copy-chats").split(": ")[-1])
+    phone.see(".card", "All your chats have arrived")
+    same(years.summary(phone), history)
 
 
 def test_a_terminal_and_a_browser_take_each_other_s_proof(world):

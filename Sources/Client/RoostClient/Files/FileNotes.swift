@@ -14,6 +14,7 @@ enum FileNotes {
         case _ where place.to.text != step.history.user: break
         case .transfer(let id, let head):
             try HistoryIntake.take(id, head: head, from: place.key.device, of: client, in: step)
+        case .transferReport(let report): try HistoryHandover.take(report, from: place.key.device, in: step.history)
         case .fileRequest(let id): try answer(id, by: place.from, of: client, in: step)
         case .fileAnswer(let id, let isThere):
             try client.exchangeFiles(in: step) { $0.answered(id, by: place.from.text, isThere: isThere) }

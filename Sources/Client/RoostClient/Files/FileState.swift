@@ -19,6 +19,8 @@ struct FileState {
     let supplying: Lane = Lane()
     /// Takes the history of another device.
     let taking: Lane = Lane()
+    /// Gives this one's.
+    let giving: Lane = Lane()
     /// The latest transfers that have ended, for callers who begin to wait only afterwards.
     private var ended: [Transfer] = []
     /// How often a transfer has waited for the repair of its file.
@@ -53,6 +55,6 @@ struct FileState {
     /// Each task removes itself when it has stopped.
     func stopTasks() {
         for transfer in running.values { transfer.task.cancel() }
-        for lane in [keeper.lane, supplying, taking] { lane.stop() }
+        for lane in [keeper.lane, supplying, taking, giving] { lane.stop() }
     }
 }

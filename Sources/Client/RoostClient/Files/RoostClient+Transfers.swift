@@ -12,6 +12,7 @@ extension RoostClient {
         FileKeeper.scan(self)
         FileSupplier.wake(self)
         HistoryIntake.wake(self)
+        HistoryHandover.wake(self)
     }
 
     func filesStopped() {

@@ -7,20 +7,14 @@ import RoostFiles
 
 /// Takes the history that another own device offers, part by part, and tells that device how much has arrived.
 enum HistoryIntake {
-    /// What the other device has uploaded.
-    private struct Head: Codable {
-        let parts: [BackupFormat.Part]
-        let messages: Int
-        let files: [String]
-    }
+    private typealias Head = HistoryTransfer.Head
 
     /// It is stored with each part.
     struct Job: Codable, Equatable {
         let id: [UInt8]
         var head: SharedFile?
         var parts: Int = 0
-        var progress: IncomingHistory
-        var isDismissed: Bool = false
+        var progress: HistoryTransfer
     }
 
     static func jobs(in history: History) throws -> [Job] {
@@ -41,7 +35,7 @@ enum HistoryIntake {
         throws
     {
         let known: Job? = try jobs(in: step.history).first { $0.progress.device == device.rawValue && $0.id == id }
-        var job: Job = known ?? Job(id: id, progress: IncomingHistory(device: device.rawValue))
+        var job: Job = known ?? Job(id: id, progress: HistoryTransfer(device: device.rawValue, isOutgoing: false))
         if known == nil { try step.history.setValue(nil, named: headName(job)) }
         job.head = job.head ?? head
         try report(job, in: step.history)

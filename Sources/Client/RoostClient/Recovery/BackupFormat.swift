@@ -104,6 +104,9 @@ package enum BackupFormat {
             return parts
         }
 
+        /// The rest in one part.
+        mutating func rest() -> [UInt8]? { held.isEmpty ? nil : take(held.count) }
+
         private mutating func take(_ count: Int) -> [UInt8] {
             var json: [UInt8] = []
             for record in held.prefix(count) {

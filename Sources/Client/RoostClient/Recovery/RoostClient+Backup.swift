@@ -167,10 +167,10 @@ extension RoostClient {
         return (used.compactMap { known[$0.0] }, files)
     }
 
-    private func upload(part json: [UInt8]) async throws -> BackupFormat.Part {
+    func upload(part json: [UInt8], days: Int = 1) async throws -> BackupFormat.Part {
         var random = GeneratedRandomness(SystemRandomNumberGenerator())
         let key = SecretBytes(random.bytes(32))
-        let id: FileID = try await transfers().send(bytes: Primitives.seal(json, key: key, aad: []), days: 1)
+        let id: FileID = try await transfers().send(bytes: Primitives.seal(json, key: key, aad: []), days: days)
         return BackupFormat.Part(id: id.description, key: Data(key.bytes))
     }
 

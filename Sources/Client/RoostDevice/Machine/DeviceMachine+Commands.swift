@@ -23,6 +23,13 @@ extension DeviceMachine {
         return draft.id
     }
 
+    /// Writes a control message to one other device of the account. It is dropped if that has no keys.
+    public mutating func tell(_ device: DeviceID, _ content: Content, now: Time) throws(Refused) {
+        advance(to: now)
+        let own: Address = Address(encryption.user)
+        perform(try encryption.compose(content, to: own, only: [device], now: wall, random: &random)?.actions ?? [])
+    }
+
     /// Takes back a draft. Returns `false` if it may have left the device.
     public mutating func withdraw(_ draft: DraftID) -> Bool {
         guard let actions = encryption.withdraw(draft) else { return false }

@@ -11,7 +11,7 @@ extension EncryptedSession {
     ///
     /// - Returns: The message's id in ``Post/id``; `nil` if too many messages wait.
     public mutating func compose(
-        _ content: Content, to address: Address, now: WallTime, random: inout some Randomness
+        _ content: Content, to address: Address, only: [DeviceID]? = nil, now: WallTime, random: inout some Randomness
     ) throws(Refused) -> (id: DraftID, actions: [Action])? {
         let json = try content.json()
         guard json.count <= EncryptedSession.contentBytesMax else {
@@ -22,7 +22,8 @@ extension EncryptedSession {
         }
         guard address.user != nil || address.isGroup else { throw Refused(.format, "this is no user and no group") }
         guard drafts.count < EncryptedSession.draftsMax else { return nil }
-        let id = append(json, content, to: address, seed: content.isControl ? nil : .init(view: nil, random: &random))
+        let seed: PayloadSeed? = content.isControl ? nil : PayloadSeed(view: nil, random: &random)
+        let id = append(json, content, to: address, only: only, seed: seed)
         if let user = address.user {
             changePerson(user) {
                 $0.isAccepted = true

@@ -1,14 +1,14 @@
 import RoostClient
 import RoostOperator
 
-/// Tells the person what finds no room on this device or in the backup, and how far another device's history is.
+/// Tells the person what finds no room on this device or in the backup, and how a transfer of the history ends.
 @MainActor
 final class KeepingNotes {
     private let chat: ChatSession
     private var wasFull: Bool = false
     private var lacked: Bool = false
-    /// The devices whose history was announced.
-    private var begun: Set<RoostClient.Device.ID> = []
+    /// What was said of the transfers that have not ended.
+    private var told: Set<String> = []
 
     init(_ chat: ChatSession) { self.chat = chat }
 
@@ -32,12 +32,15 @@ final class KeepingNotes {
         }
         if lacking > 0, !lacked { chat.note(KeptFiles.lacking(lacking)) }
         (wasFull, lacked) = (waiting > 0, lacking > 0)
-        for history in try await IncomingHistory.all(of: chat.client) {
+        for history in try await HistoryTransfer.all(of: chat.client) {
             if history.hasEnded {
                 try await history.dismiss(in: chat.client)
+                told.subtract([history.way, history.words])
                 chat.note("\(history.isWhole ? "all" : "not all") your chats have arrived. \(history.words)")
-            } else if begun.insert(history.device).inserted {
-                chat.note("your chats are on their way from device \(history.device): keep both open")
+            } else if history.needsRoom, history.isOutgoing {
+                if told.insert(history.words).inserted { chat.note("the other device is full. \(history.words)") }
+            } else if told.insert(history.way).inserted {
+                chat.note("your chats are on their way \(history.way): keep both open. /status shows how far they are")
             }
         }
     }
@@ -57,6 +60,8 @@ extension KeptFiles.Share {
     var words: String { "\(files) \(files == 1 ? "file" : "files"), \(ByteCount.text(bytes))" }
 }
 
-extension IncomingHistory {
+extension HistoryTransfer {
+    var way: String { "\(isOutgoing ? "to" : "from") device \(device)" }
+
     var words: String { "Messages: \(messages) of \(allMessages). Files: \(files) of \(allFiles)." }
 }

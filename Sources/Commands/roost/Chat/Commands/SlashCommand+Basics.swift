@@ -28,8 +28,8 @@ extension SlashCommand {
             },
             SlashCommand("/status", "show your name and connection") { chat, _ in
                 chat.note(chat.status.text)
-                for history in try await IncomingHistory.all(of: chat.client) {
-                    chat.note("from device \(history.device): \(history.words)")
+                for history in try await HistoryTransfer.all(of: chat.client) {
+                    chat.note("chats \(history.way): \(history.words)")
                 }
                 let failures = await chat.client.decryptionFailures.filter { $0.value > 0 }.map { "\($0) \($1)" }
                 if !failures.isEmpty { chat.note("failed decryptions: \(failures.sorted().joined(separator: ", "))") }

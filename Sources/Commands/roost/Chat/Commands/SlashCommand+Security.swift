@@ -32,8 +32,17 @@ extension SlashCommand {
             SlashCommand("/add-device CODE", "link a new device, which shows the code") { chat, arguments in
                 let code = try arguments.text()
                 try await chat.confirm("That device will read all your messages. Add it only if it is yours.") {
-                    chat.note("device \(try await chat.client.linkDevice(code: code)) is linked")
+                    let device: UInt64 = try await chat.client.linkDevice(code: code)
+                    chat.note("device \(device) is linked")
+                    chat.note("to give it your earlier messages and files: /copy-chats \(device)")
                 }
+            },
+            SlashCommand("/copy-chats N|off", "send your messages and files to another device") { chat, arguments in
+                guard arguments.keyword == "off" else {
+                    return try await HistoryTransfer.begin(to: arguments.number(), from: chat.client)
+                }
+                for open in try await HistoryTransfer.all(of: chat.client) { try await open.dismiss(in: chat.client) }
+                chat.note("this device sends no more chats")
             },
             SlashCommand("/remove-device N", "remove a device; asks for your password") { chat, arguments in
                 let device: UInt64 = try arguments.number()
@@ -133,7 +142,10 @@ extension ChatSession {
         }
         let lacking: Int = try await kept.lackingInBackup()
         if lacking > 0 { note(KeptFiles.lacking(lacking)) }
-        if !isSaved, !isLastDevice { note("Your other devices may lack the older messages.") }
+        for open in try await HistoryTransfer.all(of: client) where open.isOutgoing && !open.isWhole {
+            note("Your chats are still on their way \(open.way). What has not arrived is lost. \(open.words)")
+        }
+        if !isSaved, !isLastDevice { note("Your other devices may lack the older messages. To be sure: /copy-chats N") }
         if copies.files > 0, !isSaved || lacking > 0 {
             note("This device has \(copies.words). \(KeptFiles.lastCopies)")
         }
