@@ -32,13 +32,25 @@ extension SlashCommand {
             SlashCommand("/add-device CODE", "link a new device, which shows the code") { chat, arguments in
                 let code = try arguments.text()
                 try await chat.confirm("That device will read all your messages. Add it only if it is yours.") {
-                    chat.note("device \(try await chat.client.linkDevice(code: code)) is linked")
+                    let device: UInt64 = try await chat.client.linkDevice(code: code)
+                    chat.note("device \(device) is linked")
+                    chat.note("to give it your earlier messages and files: /copy-chats \(device)")
                 }
+            },
+            SlashCommand("/copy-chats N|off", "send your messages and files to another device") { chat, arguments in
+                guard arguments.keyword == "off" else {
+                    return try await HistoryTransfer.begin(to: arguments.number(), from: chat.client)
+                }
+                for open in try await HistoryTransfer.all(of: chat.client) { try await open.dismiss(in: chat.client) }
+                chat.note("this device sends no more chats")
             },
             SlashCommand("/remove-device N", "remove a device; asks for your password") { chat, arguments in
                 let device: UInt64 = try arguments.number()
                 await chat.nameLostBackups(remedy: "first run: roost recovery take-over") {
                     DeviceID(device).isRecoveryCode || $0.id == device && $0.needsEarlierCode
+                }
+                if !DeviceID(device).isRecoveryCode {
+                    chat.note("A removed device supplies no files. It may have the last copy of some: see /storage.")
                 }
                 chat.askForPassword { password in
                     try await chat.client.removeDevice(device, password: password)
@@ -84,13 +96,8 @@ extension SlashCommand {
                 if isLast {
                     let need: String = await chat.client.hasRecoveryCode ? "your recovery code" : "a new identity"
                     chat.note("This is your last device: you will need \(need). /quit keeps your keys.")
-                } else {
-                    do {
-                        try await chat.client.backUp()
-                    } catch {
-                        chat.note("The backup was not saved: \(error.withAdvice)")
-                    }
                 }
+                try await chat.nameLastCopies(isLastDevice: isLast)
                 await chat.nameLostBackups(remedy: "first confirm or replace the code: see roost recovery") {
                     $0.device?.isCurrent == true && $0.needsEarlierCode
                 }
@@ -119,6 +126,28 @@ extension ChatSession {
         note("Type yes to continue.")
         answer = { [self] in
             if ["yes", "y"].contains($0.lowercased()) { try await step() } else { note("cancelled") }
+        }
+    }
+
+    /// Saves the backup before a logout, and says what is not known to be anywhere else.
+    fileprivate func nameLastCopies(isLastDevice: Bool) async throws {
+        let kept: KeptFiles = KeptFiles(of: client)
+        let copies: KeptFiles.Share = try await kept.usage().total
+        var isSaved: Bool = await client.hasRecoveryCode
+        do {
+            try await client.backUp(checkingFiles: copies.files > 0)
+        } catch {
+            note("The backup was not saved: \(error.withAdvice)")
+            isSaved = false
+        }
+        let lacking: Int = try await kept.lackingInBackup()
+        if lacking > 0 { note(KeptFiles.lacking(lacking)) }
+        for open in try await HistoryTransfer.all(of: client) where open.isOutgoing && !open.isWhole {
+            note("Your chats are still on their way \(open.way). What has not arrived is lost. \(open.words)")
+        }
+        if !isSaved, !isLastDevice { note("Your other devices may lack the older messages. To be sure: /copy-chats N") }
+        if copies.files > 0, !isSaved || lacking > 0 {
+            note("This device has \(copies.words). \(KeptFiles.lastCopies)")
         }
     }
 
