@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 
-from harness import build
+from harness import build, nodes
 
 from .review import review
 from .world import PASSWORD, PHONE, Terminal, World, same, until
@@ -86,6 +86,8 @@ def test_a_newcomer_goes_from_a_groups_link_to_a_message_with_one_form_and_finds
             lena.page.fill(".find input", first_name)
             lena.see(f".list a[href='#/chat/{member.name}']")
         same(lena.find(".list li").count(), 1)
+        lena.press("Enter")
+        lena.see(f".list a[href='#/chat/{member.name}']:focus")
         lena.press("Enter")
         lena.until(f"location.hash === '#/chat/{member.name}'")
 
@@ -299,3 +301,168 @@ def test_ones_own_link_opens_a_chat(world):
     anna.go("settings/link")
     anna.see(".hint", "only for people with an account")
     world.visit("late", url=link).see(".card", "Ask its sender")
+
+
+def test_an_invitation_does_not_vouch_for_another_group_of_the_same_name(world):
+    anna, mallory = person(world, "anna", "Anna"), person(world, "mallory", "Mallory")
+    operate(world, "sign-up", "invitation", "--users-invite")
+    real, false = anna.make_group("Family"), mallory.make_group("Family")
+    to_real, to_false = make_link(anna, real), make_link(mallory, false)
+    personal = anna.api("POST", "invitations", {})["code"]
+    for code, answer, members in (to_real.rsplit("=", 1)[1], "Stay out", 1), (personal, "Come in", 2):
+        lena = person(world, "lena", "Lena", url=f"{to_false.rsplit('=', 1)[0]}={code}")
+        lena.see("dialog", "may not be for this group")
+        same(len(mallory.api("GET", f"groups/{false}")["members"]), 1)
+        if answer == "Stay out":
+            review(lena, "group-link-warning")
+        lena.push(answer)
+        lena.see(".room h1" if answer == "Come in" else ".list .row", "Family")
+        same(len(mallory.api("GET", f"groups/{false}")["members"]), members)
+
+
+def test_a_failed_lookup_opens_nobodys_chat(world):
+    anna, joanna = person(world, "ab1", "Berg"), person(world, "j5", "Joanna +4915112345678")
+    anna.make_group("Family", joanna)
+    anna.go("new")
+
+    def look_for(text):
+        anna.page.fill(".find input", text)
+        anna.see(".list li", "Joanna")
+        anna.press("Enter")
+
+    look_for("+4915112345678")
+    anna.see(".list .alert", "Nobody can be found by this number")
+    look_for("ann")
+    anna.see(".list li a:focus", joanna.name)
+    anna.see_no(".list .alert")
+    limited = {"error": {"code": "RATE_LIMITED", "message": "too many requests"}}
+    for fail in lambda route: route.fulfill(status=429, json=limited), lambda route: route.abort():
+        anna.go("")
+        anna.go("new")
+        anna.page.route("**/v1/users/ann", fail)
+        look_for("ann")
+        anna.see(".list .alert")
+        assert anna.page.url.endswith("#/new")
+
+
+def test_a_choice_of_nobody_is_refused(world):
+    anna, ben, carl = person(world, "anna", "Anna"), person(world, "ben", "Ben"), person(world, "carl", "Carl")
+    anna.make_group("Family", ben)
+    anna.go("new-group")
+    anna.page.fill("#group-name", "Club")
+    anna.click("fieldset label", "Ben")
+    anna.page.fill("#people-filter", carl.name)
+    anna.push("Create")
+    anna.see(".list .alert", "Nobody is chosen for")
+    anna.go("")
+    anna.go(f"chat/{anna.make_group('Club')}/details")
+    for title, deed in ("Withdraw an invitation", "Withdraw"), ("Add people", "Add"):
+        anna.push(title)
+        anna.push(deed)
+        anna.see("dialog [role=alert]", "Choose a person in the list")
+        anna.page.fill("#people-filter", carl.name)
+        anna.push(deed)
+        anna.see("dialog [role=alert]", "Nobody is chosen for")
+        if deed == "Withdraw":
+            anna.push("Close")
+    anna.page.fill("#group-others", carl.name)
+    anna.push("Add")
+    anna.see(".side", "2 members")
+
+
+def test_a_stored_link_opens_with_its_invitation(world):
+    sample = json.loads((nodes.ROOT / "Tests/released/records/browser-link").read_text())
+    anna = person(world, "anna", "Anna")
+    operate(world, "sign-up", "invitation", "--users-invite")
+    group = anna.make_group("Club")
+    make_link(anna, group)
+    home = "document.querySelector('.app').home"
+    written = anna.page.evaluate(f"group => {home}.chats.get(group).link", group)
+    assert written["invitation"].keys() >= sample["link"]["invitation"].keys(), written
+    anna.page.evaluate(f"([group, fields]) => {home}.client.keep(group, fields)", [group, sample])
+    anna.page.reload()
+    anna.see(".side .link", f"{group}/{sample['link']['secret']}%23/join/invite={sample['link']['invitation']['code']}")
+
+
+def test_a_groups_invitation_lets_no_stranger_raise_the_contact_question(world):
+    anna, eve = person(world, "anna", "Anna"), person(world, "eve", "Eve")
+    operate(world, "sign-up", "invitation", "--users-invite")
+    person(world, "lena", "Lena", url=make_link(anna, anna.make_group("Club"))).see(".room h1", "Club")
+    anna.go(f"chat/{eve.name}")
+    # The offer ends only with its answer, unless there is none to make.
+    anna.page.evaluate("""async (author) => {
+        const { meetNewcomer } = await import("/screens/login/first-meeting.js");
+        meetNewcomer(document.querySelector(".app").home, { chat: author, author }).then(() => window.isMet = true);
+    }""", eve.name)
+    anna.until("window.isMet || !!document.querySelector('dialog')")
+    same(anna.find("dialog").count(), 0)
+
+
+def test_an_ended_link_says_whom_to_ask_where_links_give_no_accounts(world):
+    anna = person(world, "anna", "Anna")
+    link = make_link(anna, anna.make_group("Club"))
+    anna.push("Switch the link off")
+    anna.see_no(".side .link")
+    operate(world, "sign-up", "invitation")
+    world.visit("late", url=link).see(".card", "an invitation from the people who run this server")
+
+
+def test_a_link_stays_until_its_admin_agrees_to_one_without_an_invitation(world):
+    anna = person(world, "anna", "Anna")
+    club, choir = anna.make_group("Club"), anna.make_group("Choir")
+    old = make_link(anna, club)
+    operate(world, "sign-up", "invitation", "--users-invite")
+    for _ in range(9):
+        anna.api("POST", "invitations", {})
+    make_link(anna, choir)
+    # Its own invitation makes room for the next one.
+    assert "invite=" in make_link(anna, choir, "Make a new link")
+    anna.go(f"chat/{club}/details")
+    anna.push("Make a new link")
+    anna.see("dialog", "Too many of your invitations are open")
+    review(anna, "group-link-no-room")
+    anna.push("Not now")
+    same(anna.api("POST", f"groups/{club}/preview", {"secret": old.rsplit("/", 1)[1]})["name"], "Club")
+    anna.push("Make a new link")
+    anna.push("Make the link")
+    anna.see_no(".side .link", old)
+    assert "invite=" not in anna.see(".side .link").inner_text()
+    anna.see_no(".side .alert")
+    review(anna, "invitations-with-group", showing("settings/invite", ".page .row:has-text('Choir')"))
+
+
+def test_a_pasted_link_keeps_its_name_and_its_server(world):
+    dotted, ben = person(world, "dot.", "Dotted"), person(world, "ben", "Ben")
+    dotted.go("settings/link")
+    link = dotted.see(".page .link").inner_text()
+    for text in f"Write to {link}.", f"{ben.url}#/chat/dot.":
+        ben.go("")
+        ben.go("new")
+        ben.page.fill(".find input", text)
+        ben.press("Enter")
+        ben.see(".room h1", "Dotted")
+    other = f"https://other.example/?from={ben.url}"
+    ben.go("new")
+    ben.page.fill(".find input", f"{other}#/chat/{ben.name}")
+    ben.press("Enter")
+    ben.see(".list .alert", "This link is for")
+
+    operate(world, "sign-up", "invitation")
+    late = world.visit("late")
+    late.push("I have a link")
+    late.page.fill("#field-0", f"{other}#reset=secret")
+    late.push("Open it")
+    late.see("dialog [role=alert]", "This link is for")
+    assert "secret" not in late.page.url
+
+
+def test_a_contact_without_a_chat_is_offered_for_a_forward(world):
+    anna, ben = person(world, "anna", "Anna"), person(world, "ben", "Ben")
+    anna.api("PUT", f"contacts/{ben.name}")
+    anna.make_group("Notes")
+    anna.say("Cake at four")
+    anna.see(".mine", "Cake at four")
+    anna.choose("Forward")
+    anna.click("dialog label", "Ben")
+    anna.push("Forward")
+    ben.see(f".row[href='#/chat/{anna.name}']", "Cake at four")

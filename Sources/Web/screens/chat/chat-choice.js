@@ -1,11 +1,11 @@
 import { Refusal } from "../../api/api.js";
 import { openForm } from "../../elements/dialogs.js";
-import { make } from "../../elements/make.js";
+import { follow, make } from "../../elements/make.js";
 import { field, person } from "../../elements/parts.js";
 import { t } from "../../languages/text.js";
 import { matcher } from "../../typing/search.js";
 import { holdOf } from "../details/safety.js";
-import { recipients } from "../list/people.js";
+import { contactsOf, recipients } from "../list/people.js";
 import { untilClosed } from "./ended.js";
 
 /**
@@ -22,23 +22,32 @@ import { untilClosed } from "./ended.js";
  * @returns {Promise<boolean>}
  */
 export async function chooseChats(home, { title, about, deed, isSingle, signal, take }) {
-    const chats = recipients(home).filter((name) => !home.barrierOf(name) && !holdOf(home, name)).map((name) => {
-        const box = make("input", { type: isSingle ? "radio" : "checkbox", name: "chat" });
-        return { name, box, row: make("label", { class: "row" }, person(home, name), box) };
-    });
+    const rows = make("div", { class: "rows targets" });
+    const boxes = () => [...rows.querySelectorAll("input")];
     const filter = make("input", { id: "forward-to", type: "search", autocomplete: "off", dir: "auto" });
-    filter.addEventListener("input", () => {
+    const narrow = () => {
         const fits = matcher(filter.value);
-        for (const { name, box, row } of chats) {
-            row.hidden = !box.checked && filter.value.trim() !== "" && !fits(`@${name} ${home.titleOf(name)}`);
+        for (const { value: name, checked, parentElement: row } of boxes()) {
+            if (row) row.hidden = !checked && filter.value.trim() !== "" && !fits(`@${name} ${home.titleOf(name)}`);
         }
-    });
+    };
+    /** @param {string[]} contacts */
+    const offer = (contacts) => {
+        const names = recipients(home, contacts).filter((name) => !home.barrierOf(name) && !holdOf(home, name));
+        follow(rows, names.map((key) => ({ key })), ({ key }) => make("label", { class: "row" }, person(home, key),
+            make("input", { type: isSingle ? "radio" : "checkbox", name: "chat", value: key })));
+        narrow();
+    };
+    filter.addEventListener("input", narrow);
+    // The dialog does not wait for the network.
+    offer([]);
+    void contactsOf(home).then(offer);
     let isTaken = false;
     const save = async () => {
-        const chosen = chats.filter(({ box }) => box.checked);
+        const chosen = boxes().filter(({ checked }) => checked);
         if (chosen.length === 0) throw new Refusal("NO_CHAT_CHOSEN", "choose a chat");
-        for (const { name, box } of chosen) {
-            await take(name);
+        for (const box of chosen) {
+            await take(box.value);
             // A second attempt must not repeat this one.
             box.checked = false;
         }
@@ -46,10 +55,7 @@ export async function chooseChats(home, { title, about, deed, isSingle, signal, 
     };
     openForm({
         title, deed, save,
-        content: [
-            make("p", { class: "cut soft", dir: "auto" }, about), field(t("Search"), filter),
-            make("div", { class: "rows targets" }, chats.map(({ row }) => row)),
-        ],
+        content: [make("p", { class: "cut soft", dir: "auto" }, about), field(t("Search"), filter), rows],
     });
     await untilClosed(/** @type {HTMLDialogElement} */ (filter.closest("dialog")), signal);
     return isTaken;

@@ -38,8 +38,13 @@ export async function enterGroup(home, { group, secret }) {
     go("chat", group);
 }
 
-/** @param {Home} home @param {string} group @param {string} address A part of it may be missing. */
-export async function joinByLink(home, group, address) {
+/**
+ * @param {Home} home
+ * @param {string} group
+ * @param {string} address A part of it may be missing.
+ * @param {string} [warning]
+ */
+export async function joinByLink(home, group, address, warning) {
     const link = readGroupLink(address) ?? { group, secret: "" };
     if (home.membersOf(group).length > 0) return goInstead("chat", group);
     goInstead("");
@@ -48,10 +53,11 @@ export async function joinByLink(home, group, address) {
         const answer = await ask({
             title: found ? t("Do you want to come into “{name}”?", { name: found.name })
                 : t("Do you want to come into this group?"),
-            more: found && [
-                make("p", {}, tCount(found.members, "You are invited to a group with {count} member.",
+            more: [
+                warning && make("p", { class: "hint no" }, warning),
+                found && make("p", {}, tCount(found.members, "You are invited to a group with {count} member.",
                     "You are invited to a group with {count} members.")),
-                found.description && make("p", { class: "about", dir: "auto" }, withoutMarks(found.description)),
+                found?.description && make("p", { class: "about", dir: "auto" }, withoutMarks(found.description)),
             ],
             text: t("Everybody in the group will see your name and what you write there."),
             keep: t("Stay out"), choices: [{ value: "join", text: t("Come in") }],

@@ -1,4 +1,4 @@
-import { copy } from "../../elements/dialogs.js";
+import { ask, copy } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { action, section } from "../../elements/parts.js";
 import { t } from "../../languages/text.js";
@@ -13,6 +13,7 @@ import { withdraw } from "./link-upkeep.js";
 
 /** The most that the nodes allow a user. */
 const terms = { uses: 100, lifetimeS: 30 * 24 * 3600 };
+const openInvitationsMax = 10;
 /** The groups whose link still lacks its invitation. Nobody should copy it yet. */
 const unfinished = new Set();
 
@@ -27,22 +28,41 @@ export function linkOf(home, group) {
 /** @param {Home} home @returns {Promise<Invitation[]>} */
 const invitationsOf = async (home) => (await home.api.get("invitations")).invitations;
 
-/** @param {Home} home @param {string} group Another device may have made the link, so its terms identify it. */
+/** @param {Invitation} invitation @param {string} group Another device may have made the link, so the terms tell. */
+const isOfLink = ({ uses, groups }, group) => uses === terms.uses && `${groups}` === group;
+
+/** @param {Home} home @param {string} group */
 async function withdrawAll(home, group) {
-    for (const { id, uses, groups } of await invitationsOf(home)) {
-        if (uses === terms.uses && `${groups}` === group) await withdraw(home, id);
+    for (const invitation of await invitationsOf(home)) {
+        if (isOfLink(invitation, group)) await withdraw(home, invitation.id);
     }
 }
+
+/** @param {Home} home @param {string} group The nodes would refuse the invitation only when the old link has ended. */
+async function lacksRoom(home, group) {
+    const open = (await invitationsOf(home)).filter((other) => other.used < other.uses && !isOfLink(other, group));
+    return open.length >= openInvitationsMax;
+}
+
+const agreesToNoInvitation = () => ask({
+    title: t("Make a link that gives no account?"),
+    text: t("Too many of your invitations are open. For a link that serves newcomers too, first withdraw one in "
+        + "Settings, Invite somebody."),
+    keep: t("Not now"), choices: [{ value: "make", text: t("Make the link") }],
+});
 
 /** @param {Home} home @param {string} group */
 async function renew(home, group) {
     const { mode, usersInvite } = await home.api.get("sign-up");
+    const needsInvitation = mode === "invitation" && usersInvite;
+    const isFull = needsInvitation && await lacksRoom(home, group);
+    if (isFull && !await agreesToNoInvitation()) return;
     unfinished.add(group);
     try {
         // First, because the new link replaces what this device knows of the old one.
         await withdrawAll(home, group);
         const link = await home.client.openLink(group);
-        if (mode !== "invitation" || !usersInvite) return;
+        if (!needsInvitation || isFull) return;
         const { id, code } = await home.api.post("invitations", { ...terms, groups: [group] });
         await home.client.keep(group, { link: { ...link, invitation: { id, code } } });
     } finally {

@@ -1,5 +1,6 @@
 import { Refusal } from "../../api/api.js";
 import { t } from "../../languages/text.js";
+import { linkIn } from "../../typing/own-links.js";
 import { kindOf, readEmail, readMobile, readName } from "../../typing/people.js";
 import { list } from "../../wording/words.js";
 
@@ -11,10 +12,20 @@ import { list } from "../../wording/words.js";
 const lookupsMax = 20;
 
 /** @param {string} sentence `explain` shows it as it is. */
-const mistake = (sentence) => new Refusal("MISTYPED", sentence);
+export const mistake = (sentence) => new Refusal("MISTYPED", sentence);
 
 /** @param {unknown} error */
 const isUnknown = (error) => error instanceof Refusal && error.code === "UNKNOWN_USER";
+
+/** @param {unknown} error The text is nobody's user name. Any other error leaves that open. */
+export const namesNobody = (error) => isUnknown(error) || (error instanceof Refusal && error.code === "MISTYPED");
+
+/** @param {string} text The end of the address of a link in it. Another server's names and secrets are not for this. */
+export function typedLink(text) {
+    const { host, path } = linkIn(text) ?? {};
+    if (!host || host === location.host) return path;
+    throw mistake(t("This link is for {other}, but you are at {host}.", { other: host, host: location.host }));
+}
 
 /** @param {string} text */
 function typedName(text) {

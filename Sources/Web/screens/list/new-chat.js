@@ -2,11 +2,11 @@ import { toast } from "../../elements/dialogs.js";
 import { egg, fill, follow, icon, instead, make } from "../../elements/make.js";
 import { field, head, person } from "../../elements/parts.js";
 import { t } from "../../languages/text.js";
-import { pathIn } from "../../typing/own-links.js";
+import { kindOf } from "../../typing/people.js";
 import { go, pathTo } from "../../wording/route.js";
 import { list } from "../../wording/words.js";
 import { Pane } from "../pane.js";
-import { findPerson, naming } from "./finding.js";
+import { findPerson, namesNobody, naming, typedLink } from "./finding.js";
 import { KnownPeople, PeopleChoice } from "./people.js";
 
 /** @param {string} href @param {string} symbol @param {string} text */
@@ -59,16 +59,18 @@ export class NewChat extends Pane {
         const text = this.#field.value.trim();
         if (!text) return;
         // On an iPhone's home screen, a link can only be pasted.
-        const path = text.includes(location.host) && pathIn(text);
+        const path = typedLink(text);
         if (path) return location.assign(path);
         const known = this.#known.matching(text).map(({ key }) => key);
         const found = await findPerson(this.home.api, text).catch((error) => {
-            if (known.length === 0) throw error;
+            if (known.length === 0 || kindOf(text) !== "name" || !namesNobody(error)) throw error;
         });
-        if (found) this.home.learn(found.user, found);
-        const meant = !found ? known : known.includes(found.user) ? [found.user] : [found.user, ...known];
-        if (meant.length === 1) return go("chat", meant[0]);
-        if (found) this.#namesake.replaceChildren(this.#row(found.user));
+        if (found) {
+            this.home.learn(found.user, found);
+            if (known.length === 0 || known.includes(found.user)) return go("chat", found.user);
+            this.#namesake.replaceChildren(this.#row(found.user));
+        }
+        // A part of a name opens no chat by itself, since it may be somebody else's.
         this.#people.querySelector("a")?.focus();
     }
 }
@@ -92,7 +94,7 @@ export class NewGroup extends Pane {
     async #create() {
         const { home } = this;
         const title = this.#name.value.trim();
-        const group = await naming(home.api, this.#people.chosen, (names) => home.client.createGroup(title, names));
+        const group = await naming(home.api, this.#people.chosen(), (names) => home.client.createGroup(title, names));
         home.learn(group.group, group);
         /** @type {string[]} */
         const invited = group.invited ?? [];

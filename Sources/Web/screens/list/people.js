@@ -6,7 +6,7 @@ import { readNames } from "../../typing/people.js";
 import { matcher } from "../../typing/search.js";
 import { isGroup } from "../home/home.js";
 import { Pane } from "../pane.js";
-import { naming } from "./finding.js";
+import { mistake, naming } from "./finding.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 
@@ -26,9 +26,16 @@ function acquaintances(home, contacts = []) {
     return [...new Set([...contacts, ...circles.flat()])].filter((name) => name !== home.user && !home.barrierOf(name));
 }
 
-/** @param {Home} home The chats of the list, and then people with whom there is none yet. */
-export const recipients = (home) =>
-    [...new Set([...home.list.map(({ name }) => name), ...acquaintances(home).slice(0, namedMax)])];
+/** @param {Home} home @returns {Promise<string[]>} Offline there are none. */
+export const contactsOf = (home) => home.api.get("contacts").then(({ contacts }) => contacts, () => []);
+
+/** @param {Home} home @param {string[]} contacts The chats of the list, and then people with whom there is none yet. */
+export function recipients(home, contacts) {
+    const listed = new Set(home.list.map(({ name }) => name));
+    return [...listed, ...acquaintances(home, contacts).filter((name) => !listed.has(name)).slice(0, namedMax)];
+}
+
+const howToChoose = () => t("Choose a person in the list, or type a user name under “Others”.");
 
 /** The people whom one knows: contacts, those with a conversation, and the members of one's groups. */
 export class KnownPeople {
@@ -36,13 +43,13 @@ export class KnownPeople {
     /** @type {string[]} */
     #contacts = [];
 
-    /** @param {Home} home It tells `change` when the contacts are here. Offline they are left out. */
+    /** @param {Home} home It tells `change` when the contacts are here. */
     constructor(home) {
         this.#home = home;
-        home.api.get("contacts").then(({ contacts }) => {
+        void contactsOf(home).then((contacts) => {
             this.#contacts = contacts;
             home.note();
-        }, () => {});
+        });
     }
 
     /** @param {string} text Those whose names have all its words, by name. @param {string[]} [without] */
@@ -68,9 +75,13 @@ export class PeopleChoice extends Pane {
     #search = fill(field(t("Search"), this.#filter), { class: "field set" });
     #list = make("fieldset", { class: "rows" }, make("legend", { class: "over" }, t("People you know")), this.#rows);
 
-    /** The user names, some of them as they were typed. */
-    get chosen() {
-        return [...new Set([...readNames(this.#others.value), ...this.#ticked])];
+    /** The user names, some as they were typed. Refuses a search without a choice: as a name it may be a stranger's. */
+    chosen() {
+        const [text, others] = [this.#filter.value.trim(), readNames(this.#others.value)];
+        if (text && others.length === 0 && !this.#known.matching(text).some(({ key }) => this.#ticked.has(key))) {
+            throw mistake(`${t("Nobody is chosen for “{text}”.", { text })} ${howToChoose()}`);
+        }
+        return [...new Set([...others, ...this.#ticked])];
     }
 
     begin() {
@@ -116,6 +127,10 @@ export function choosePeople(home, group, { title, hint, deed, take }) {
     const people = new PeopleChoice(home, group);
     openForm({
         title, deed, content: [make("div", {}, people), hint && make("p", { class: "hint" }, hint)],
-        save: () => naming(home.api, people.chosen, take),
+        async save() {
+            const names = people.chosen();
+            if (names.length === 0) throw mistake(howToChoose());
+            await naming(home.api, names, take);
+        },
     });
 }

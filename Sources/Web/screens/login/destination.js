@@ -2,11 +2,11 @@ import { Api, Refusal } from "../../api/api.js";
 import { toast } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { t, tParts } from "../../languages/text.js";
-import { readGroupLink } from "../../typing/own-links.js";
+import { groupPath, readGroupLink } from "../../typing/own-links.js";
 import { readName } from "../../typing/people.js";
 import { dropLink, go, linkValues, route } from "../../wording/route.js";
 import { explain, list, reasonOf } from "../../wording/words.js";
-import { enterGroup, lookBehind, tellFailure } from "../details/group-invitation.js";
+import { enterGroup, joinByLink, lookBehind, tellFailure } from "../details/group-invitation.js";
 import { heading } from "../doorstep.js";
 import { meetInviter } from "./first-meeting.js";
 
@@ -78,6 +78,10 @@ export class Destination {
     /** @param {{ mode: string, usersInvite: boolean }} rules What a person without an account has to ask for. */
     advice({ mode, usersInvite }) {
         if (mode === "closed") return reasonOf("SIGN_UP_CLOSED");
+        if (!usersInvite && this.#ending) {
+            return t("A group’s link gives no account here. Ask its sender to get you an invitation from the people "
+                + "who run this server.");
+        }
         if (!usersInvite && (this.#link || this.#person)) {
             return t("This link gives no account. Ask its sender to get you an invitation from the people who run "
                 + "this server. Then open this link again.");
@@ -97,7 +101,7 @@ export class Destination {
         const home = await enter();
         if (!home) return;
         try {
-            if (this.#link) return await enterGroup(home, this.#link);
+            if (this.#link) return await this.#reachGroup(home, this.#link);
             const groups = list(groupsNotJoined);
             if (groups) toast(t("Ask an admin to add you to {groups}", { groups }));
             if (this.#host) return await meetInviter(home, this.#host);
@@ -106,5 +110,20 @@ export class Destination {
         } catch (error) {
             if (!home.isClosed) tellFailure(error);
         }
+    }
+
+    /**
+     * The form has named the invitation's author, who vouches only for its own groups. Names do not tell groups apart.
+     *
+     * @param {import("../home/home.js").Home} home
+     * @param {import("../../typing/own-links.js").GroupLink} link
+     */
+    async #reachGroup(home, link) {
+        if (!this.invitation) return enterGroup(home, link);
+        /** @type {{ groups: { group: string }[] }} */
+        const { groups } = await home.api.get("groups").catch(() => ({ groups: [] }));
+        if (groups.some(({ group }) => group === link.group)) return enterGroup(home, link);
+        await joinByLink(home, link.group, groupPath(link),
+            t("Your invitation may not be for this group. Somebody else can have put the link together."));
     }
 }

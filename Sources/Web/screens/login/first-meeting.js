@@ -18,11 +18,12 @@ export async function meetInviter(home, inviter) {
 /** @param {Home} home @param {import("../../history/entry.js").Entry} wave Unread, in the chat that was just opened. */
 export async function meetNewcomer(home, { chat, author: user }) {
     if (chat !== user) return;
-    /** @type {[{ contacts: string[] }, { invitations: { used: number }[] }, void]} */
+    /** @type {[{ contacts: string[] }, { invitations: { used: number, groups: string[] }[] }, void]} */
     const [{ contacts }, { invitations }] =
         await Promise.all([home.api.get("contacts"), home.api.get("invitations"), home.refresh(user)]);
-    // Anybody can send such a wave, and the nodes do not tell who has used an invitation.
-    const hasInvited = invitations.some(({ used }) => used > 0);
+    // Anybody can send such a wave, and the nodes do not tell who has used an invitation. One to a
+    // group leads to no wave.
+    const hasInvited = invitations.some(({ used, groups }) => used > 0 && groups.length === 0);
     if (hasInvited && !contacts.includes(user) && route()[1] === user) await offerContact(home, user);
 }
 

@@ -5,7 +5,7 @@ import { action, button, section } from "../../elements/parts.js";
 import { selection } from "../../elements/selection.js";
 import { qrBytesMax } from "../../elements/qr-code.js";
 import { t, tCount } from "../../languages/text.js";
-import { fullDate } from "../../wording/words.js";
+import { fullDate, list } from "../../wording/words.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {(act: () => Promise<unknown>) => Promise<unknown>} Change Acts, then draws the page again. */
@@ -17,10 +17,12 @@ import { fullDate } from "../../wording/words.js";
  * @param {Change} change
  */
 export async function invitationsPage(home, change) {
-    /** @type {{ invitations: { id: string, uses: number, used: number, expiresAtMs: number }[] }} */
+    /** @type {{ invitations: import("../details/group-link.js").Invitation[] }} */
     const { invitations } = await home.api.get("invitations");
-    const rows = invitations.map(({ id, uses, used, expiresAtMs }) => make("div", { class: "row" },
+    const rows = invitations.map(({ id, uses, used, expiresAtMs, groups }) => make("div", { class: "row" },
         make("span", { class: "grow" }, t("Used by {used} of {uses}", { used, uses }),
+            groups.length > 0 && make("span", { class: "hint" },
+                t("Leads into {groups}", { groups: list(groups.map((group) => `“${home.titleOf(group)}”`)) })),
             make("span", { class: "hint" }, t("until {date}", { date: fullDate(expiresAtMs) }))),
         button(t("Withdraw"), () => change(() => home.api.delete(`invitations/${id}`)), "text-btn small")));
     return [

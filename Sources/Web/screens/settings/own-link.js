@@ -4,7 +4,8 @@ import { make } from "../../elements/make.js";
 import { action, section } from "../../elements/parts.js";
 import { qrBytesMax } from "../../elements/qr-code.js";
 import { t } from "../../languages/text.js";
-import { go, pathTo } from "../../wording/route.js";
+import { personPath } from "../../typing/own-links.js";
+import { go } from "../../wording/route.js";
 
 /**
  * The link that opens a chat with this person. It holds only the user name, so it needs no end.
@@ -12,7 +13,7 @@ import { go, pathTo } from "../../wording/route.js";
  * @param {import("../home/home.js").Home} home
  */
 export async function ownLinkPage(home) {
-    const link = `${location.origin}${location.pathname}${pathTo("chat", home.user)}`;
+    const link = `${location.origin}${location.pathname}${personPath(home.user)}`;
     // The code can be shown without a network.
     const { mode = "open", usersInvite } = await home.api.get("sign-up").catch(() => ({}));
     return [
