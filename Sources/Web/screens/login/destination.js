@@ -124,6 +124,6 @@ export class Destination {
         const { groups } = await home.api.get("groups").catch(() => ({ groups: [] }));
         if (groups.some(({ group }) => group === link.group)) return enterGroup(home, link);
         await joinByLink(home, link.group, groupPath(link),
-            t("Your invitation may not be for this group. Somebody else can have put the link together."));
+            t("Your invitation may not be for this group. Somebody else may have put the link together."));
     }
 }
