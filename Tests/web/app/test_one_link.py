@@ -121,11 +121,14 @@ def test_ending_a_link_ends_its_invitation(world):
     late.see_no("#display-name")
 
     third = make_link(anna, group)
-    anna.go("")
+    anna.page.goto("about:blank")
     ben.go(f"chat/{group}/details")
     ben.push("Switch the link off")
-    only_the_personal_one_is_left()
+    ben.see("button", "Make a link")
     has_ended(third)
+    anna.page.goto(world.urls[0])
+    anna.see(".app")
+    only_the_personal_one_is_left()
 
     # The maker's browser is closed while she loses her role.
     fourth = make_link(anna, group)

@@ -12,7 +12,7 @@ import { withdraw } from "./link-upkeep.js";
 /** @typedef {{ id: string, uses: number, used: number, expiresAtMs: number, groups: string[] }} Invitation */
 
 /** The most that the nodes allow a user. */
-const terms = { uses: 100, lifetimeS: 30 * 24 * 3600 };
+const terms = { uses: 100, lifetimeS: 30 * 24 * 3600, endsWithLinks: true };
 /** The groups whose link still lacks its invitation. Nobody should copy it yet. */
 const unfinished = new Set();
 

@@ -15,7 +15,7 @@ export const withdraw = (home, id) => home.api.delete(`invitations/${id}`).catch
 });
 
 /**
- * The nodes keep a link's invitation when the link ends, or its maker is no admin any more. Only the maker can end it.
+ * The invitation of an ended link still takes one of its maker's places, and that of a former admin still works.
  *
  * @param {Home} home
  * @param {string} group

@@ -83,6 +83,9 @@ public struct Admission: Sendable {
         if invitation.inviter != nil {
             guard usersInvite, try await inviter(of: invitation)?.state == .active else { throw .badInvitation }
         }
+        if invitation.endsWithLinks == true {
+            guard try await !groups.names(behind: invitation.doors).isEmpty else { throw .badInvitation }
+        }
         if invitation.used >= invitation.uses {
             guard let name, invitation.hasRoom(for: try await claim(for: name, in: invitation)) else {
                 throw .invitationUsedUp

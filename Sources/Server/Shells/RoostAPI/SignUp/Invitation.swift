@@ -3,8 +3,8 @@ import RoostCore
 import RoostRegisters
 
 /// An invitation to create accounts. Its key is the id of its ``LinkSecret``.
-struct Invitation: ClusterRecord {
-    static let kind: StoredKind = .invitation
+package struct Invitation: ClusterRecord {
+    package static let kind: StoredKind = .invitation
     /// A claim takes 26 bytes, and all must fit a register.
     static let usesMax = 1000
     private static let claimsMax = 2 * usesMax
@@ -33,6 +33,8 @@ struct Invitation: ClusterRecord {
     let uses: Int
     let expiresAtMs: UInt64
     let doors: [Door]
+    /// It gives accounts only while one of its doors is open.
+    package let endsWithLinks: Bool?
     var claims: [Claim] = []
 
     var used: Int { Set(claims.map(\.place)).count }

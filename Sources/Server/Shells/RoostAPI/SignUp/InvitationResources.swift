@@ -14,6 +14,7 @@ package struct InvitationResources: ClientFeature {
         var uses: Int?
         var lifetimeS: Int?
         var groups: [String]?
+        var endsWithLinks: Bool?
         var from: String?
     }
 
@@ -86,7 +87,8 @@ package struct InvitationResources: ClientFeature {
         }
         return Invitation(
             secretHash: secret.hash, salt: Data(admission.random.randomBytes(16)), inviter: user?.text,
-            from: from.isEmpty ? nil : from.text, uses: uses, expiresAtMs: end, doors: doors)
+            from: from.isEmpty ? nil : from.text, uses: uses, expiresAtMs: end, doors: doors,
+            endsWithLinks: doors.isEmpty ? nil : terms.endsWithLinks)
     }
 
     /// `GET /v1/invitations`

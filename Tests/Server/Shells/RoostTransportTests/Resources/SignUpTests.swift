@@ -1,3 +1,4 @@
+import Foundation
 import RoostAPI
 import RoostCore
 import RoostRegisters
@@ -21,6 +22,12 @@ struct SignUpTests {
             #expect(answer.status == 503)
             #expect(server.registers.changes == 0)
         }
+    }
+
+    @Test func `the sample of a link's invitation opens`() throws {
+        let file = URL(fileURLWithPath: #filePath).appending(path: "../../../../../released/records/link-invitation")
+        let invitation = try JSONDecoder().decode(Invitation.self, from: Data(contentsOf: file.standardized))
+        #expect(invitation.endsWithLinks == true)
     }
 
     @Test(arguments: [("closed", "SIGN_UP_CLOSED"), ("invitation", "INVITATION_NEEDED"), ("later", "INTERNAL_ERROR")])
