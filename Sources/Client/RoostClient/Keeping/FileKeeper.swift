@@ -7,6 +7,8 @@ import RoostFiles
 final class FileKeeper {
     /// Messages need the rest of the disk.
     private static let freeBytesMin: Int = 256 << 20
+    /// The pauses between attempts delay all other files. The next connection tries again.
+    private static let attemptsMax: Int = 4
 
     let lane: Lane = Lane()
     /// `nil` until the app has asked for copies.
@@ -15,6 +17,7 @@ final class FileKeeper {
     private(set) var unkept: Set<FileID> = []
     /// The last one is next.
     private var due: [FileID] = []
+    private var failures: [FileID: Int] = [:]
     private var needsScan: Bool = true
 
     static func shelf(of client: RoostClient) -> FileShelf {
@@ -90,7 +93,7 @@ final class FileKeeper {
         if keeper.needsScan {
             let known: Set<FileID> = try client.read { try FileLedger($0).expired() }
             keeper.due = try client.read { try FileLedger($0).entries() }.map(\.file).filter { !known.contains($0) }
-            keeper.needsScan = false
+            (keeper.needsScan, keeper.failures) = (false, [:])
         }
         var used: Int = try shelf.sizes().values.reduce(0, +)
         var (expired, failed): ([FileID], [FileID]) = ([], [])
@@ -113,7 +116,8 @@ final class FileKeeper {
                 // No repair helps a message that names a wrong length.
             } catch {
                 if case TransferFailure.local = error { keeper.unkept.insert(id) }
-                (failed, failure) = (failed + [id], error)
+                keeper.failures[id, default: 0] += (error as? TransferFailure)?.canContinue == true ? 0 : 1
+                if keeper.failures[id, default: 0] < attemptsMax { (failed, failure) = (failed + [id], error) }
                 // The next attempt begins with another file.
                 if case TransferFailure.interrupted = error { break }
             }

@@ -1,8 +1,8 @@
 import RoostConnection
 import RoostFiles
 
-/// This device's copies of the files in its history. The nodes delete a file after some time, and a copy stays until its
-/// message goes. Saving uses it, and so do the backup and other devices that ask for the file.
+/// This device's copies of the files in its history. The nodes delete a file after some time, and a copy stays until
+/// its message goes. Saving uses it, and so do the backup and other devices that ask for the file.
 ///
 /// ```swift
 /// await KeptFiles(of: client).start()

@@ -139,6 +139,14 @@ import Testing
         }
     }
 
+    @Test func `a transport stream is known by its packets, and a text of its letter is not`() {
+        let packets: [UInt8] = ([0x40, 0x40, 0x50] as [UInt8]).flatMap {
+            [0x47, $0] + [UInt8](repeating: 0, count: 186)
+        }
+        #expect(PhotoFormat(head: packets) == .other)
+        #expect(PhotoFormat(head: [UInt8](repeating: 0x47, count: 400)) == nil)
+    }
+
     @Test func `the flags of an empty WebP header are not written into the next chunk`() {
         #expect(PhotoFormat.webP.cleaned(Self.text("RIFF\u{14}\0\0\0WEBPVP8X\0\0\0\0VP8 \0\0\0\0")) == nil)
     }

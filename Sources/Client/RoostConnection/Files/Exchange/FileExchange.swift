@@ -131,7 +131,7 @@ public struct FileExchange: Codable, Equatable, Sendable {
 
 extension TransferFailure {
     /// Whether the same transfer can continue later.
-    var canContinue: Bool {
+    package var canContinue: Bool {
         switch self {
         case .paused, .interrupted: true
         case .local, .exists, .notAFile, .notARecording, .descriptionTooLong, .tooLarge, .changed, .busy, .gone,

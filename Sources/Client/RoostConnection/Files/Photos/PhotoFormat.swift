@@ -52,7 +52,8 @@ package enum PhotoFormat: Sendable {
         if head.first == 0, ["wide", "free", "skip", "jP  "].contains(where: { head.has($0, at: 4) }) { return true }
         // Three packets of a transport stream. A camcorder puts four bytes before each.
         return [[0, 188, 376], [4, 196, 388]].contains { (places: [Int]) -> Bool in
-            places.allSatisfy { head.number(at: $0, bytes: 2).map { $0 & 0xFFB0 == 0x4700 } ?? false }
+            // Each begins with a G. The flags and the low channel of the first tell it from a text.
+            places.allSatisfy { head.has("G", at: $0) } && [0, 0x40].contains(head[places[0] + 1] & 0xFE)
         }
     }
 
