@@ -10,6 +10,7 @@ from harness.waiting import wait_for
 from released.samples.browser import Browser
 from released.samples.stage import PASSWORD
 from released.samples.terminal import Terminal
+from web.app.years import load_on_demand
 
 from .test_devices import device_of, meet, restore, save, write
 from .test_missed import sign_up
@@ -86,6 +87,7 @@ def test_a_page_is_told_as_the_reader_and_as_the_author(service):
     mira = Browser(service, "mira")
     mira.open()
     mira.sign_up()
+    load_on_demand(mira)
     phone, code = log_in(service, "mira-phone")
     mira.add_device(code)
     phone.see("this device is linked")
@@ -133,7 +135,7 @@ def test_a_page_sends_a_file_with_one_tick_again(service):
     mira.tick("plan.bin", "Sent")
     mira.leave()
     restore(service)
-    with mira.page.expect_response(lambda response: response.request.method == "PATCH" and "/media" in response.url):
+    with mira.page.expect_response(lambda response: response.request.method == "POST" and "/media" in response.url):
         mira.open()
     mira.write("ada", "Back")
     mira.tick("Back", "Sent")
@@ -167,6 +169,7 @@ def test_a_page_does_not_send_a_message_again_without_its_file(service):
     ada, mira = sign_up(service, "ada"), Browser(service, "mira")
     mira.open()
     mira.sign_up()
+    load_on_demand(mira)
     phone, code = log_in(service, "mira-phone")
     mira.add_device(code)
     phone.see("this device is linked")

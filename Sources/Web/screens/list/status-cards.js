@@ -107,7 +107,7 @@ function outgoingCard(upkeep, transfer) {
         : tCount(transfer.messages, "{count} message is uploaded.", "{count} messages are uploaded.");
     const advice = report.state === "full" ? t("The other device is full. Make room there.")
         : isUploaded && !transfer.report ? t("The other device has not answered. It may be closed. An older app gets "
-            + "only the latest messages, and a terminal none.")
+            + "only the latest messages, or none.")
         : t("Keep Roost open on both devices.");
     return {
         key: t("Your chats are on their way"), part: isUploaded ? partOf(report, transfer) : 0, no: [t("Stop"), end],

@@ -26,8 +26,7 @@ export async function devicesPage(home, reload) {
     const reading = chain.map((device) => devices.find((known) => known.device === device) ?? { device });
     const waiting = devices.filter(({ device }) => !chain.includes(device) && !isRecoveryCode(device));
     const row = (/** @type {Device} */ device) => drawDevice(home, device, reload);
-    const browsers = reading.filter(({ device, name }) =>
-        device !== home.account.device && symbolOf(name) !== "terminal");
+    const others = reading.filter(({ device }) => device !== home.account.device);
     const copy = (/** @type {Device} */ { device, name }) => action({
         symbol: symbolOf(name), text: t("To {name}", { name: deviceTitle(name) }),
         act: () => upkeepOf(home).handOver(device).catch((error) => toast(explain(error))),
@@ -41,7 +40,7 @@ export async function devicesPage(home, reload) {
             + "your password and remove it.")),
         make("div", { class: "set" },
             button([icon("plus", "s"), t("Add a device")], () => addDevice(home), "btn main")),
-        browsers.length > 0 && section(t("Copy my chats"), browsers.map(copy),
+        others.length > 0 && section(t("Copy my chats"), others.map(copy),
             t("The other device takes the messages and files that it lacks. Then both compare their counts.")),
     ];
 }
