@@ -23,7 +23,6 @@ import { extrasOf } from "../encryption/content.js";
  * @property {{ text: string, file?: NamedFile }} body A file is sent without the text.
  * @property {string} [kind] `EDIT`, `DELETION`, `REACTION`, `LIFETIME_CHANGE` or `ERASURE`. The nodes do not see it.
  * @property {string} [about] The `message` of an entry.
- * @property {string} [author] Of that entry, in an admin's deletion.
  * @property {number} [lifetimeS]
  * @property {boolean} [forwarded]
  * @property {string} [album]
@@ -45,7 +44,7 @@ export function contentOf({ body: { file, ...body }, kind, about: named, lifetim
     const about = named ? fromBase64(named) : undefined;
     switch (kind) {
         case "EDIT": return { type: "edit", about, text };
-        case "DELETION": return { type: "deletion", about, ...(more.author && { author: more.author }) };
+        case "DELETION": return { type: "deletion", about };
         case "REACTION": return { type: "reaction", about, text };
         case "LIFETIME_CHANGE": return { type: "lifetime", lifetimeS };
         case "ERASURE": return { type: "erasure" };

@@ -29,7 +29,7 @@ import { isBarred } from "./writers.js";
  *     { type: "identityAccepted", chat: string, reader: string } | { type: "notSentAgain", id: number, chat: string } |
  *     { type: "keepPlace", place: Place, about?: string } |
  *     { type: "read", read: any } | { type: "withdrawn", id: number } | { type: "uploadAgain", file: Uint8Array } |
- *     { type: "done" | "mayBeLost", key: number }} Update
+ *     { type: "done" | "mayBeLost", key: number } | { type: "settled", key: IDBValidKey }} Update
  */
 
 const restoresMax = 16;
@@ -92,6 +92,7 @@ export class Changes {
             case "read": return this.store.seeElsewhere(update.read);
             case "uploadAgain": return this.store.addTask({ file: update.file, from: this.#user, isUnasked: true });
             case "done": return this.store.endTask(update.key);
+            case "settled": return this.#payloads.delete(update.key);
         }
     }
 
@@ -127,7 +128,7 @@ export class Changes {
         await this.marks.erase(name, Infinity);
         await this.store.removals.clear(name);
         const chat = await this.store.chat(name);
-        Object.assign(chat, { last: null, unread: 0, draft: "", isArchived: false, isPinned: false });
+        Object.assign(chat, { last: null, unread: 0, draft: "" });
     }
 
     /** @param {number} key @param {Partial<Entry>} fields */

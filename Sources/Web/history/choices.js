@@ -1,5 +1,6 @@
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
-import { wakes } from "./entry.js";
+import { wake } from "./entry.js";
+import { sendClaim } from "./outgoing.js";
 import { collect, result } from "./transaction.js";
 import { goneKey } from "./witness.js";
 
@@ -14,7 +15,7 @@ import { goneKey } from "./witness.js";
 /** The fields of a chat that show the choices without a message. */
 export const flags = /** @type {const} */ ({ mute: "isMuted", top: "isPinned", archive: "isArchived" });
 export const pinsMax = 3;
-/** Anybody in a chat can write these. */
+/** Of those that are on, and as many that are off. Anybody in a chat can write them. */
 const keptPinsMax = 50;
 const choicesInMessageMax = 200;
 /** The error of a sender's clock. A later time would outlast other changes. */
@@ -83,18 +84,16 @@ export class Choices {
     }
 
     /**
-     * The person chooses on this device. The result outdates all that is known here, whatever the clock says.
+     * Gives a choice of this person its time. That outdates all that is known here, whatever the clock says.
      *
      * @param {Omit<Choice, "atMs">} wish
      * @param {number} nowMs
      * @returns {Promise<Choice>}
      */
-    async make(wish, nowMs) {
+    async date(wish, nowMs) {
         const chat = await this.#store.chat(wish.chat);
         const times = choicesIn(chat).map(({ atMs }) => atMs + 1);
-        const choice = { ...wish, atMs: Math.ceil(Math.max(nowMs, times[0] ?? 0, chat.last?.atMs ?? 0)) };
-        await this.take(choice);
-        return choice;
+        return { ...wish, atMs: Math.ceil(Math.max(nowMs, times[0] ?? 0, chat.last?.atMs ?? 0)) };
     }
 
     /** @param {Choice} choice The latest counts. Of two at the same time, that which switches off. */
@@ -108,14 +107,16 @@ export class Choices {
         const all = chat.choices;
         all[keyOf(choice)] = { isOn, atMs };
         if (kind === "pin") {
-            for (const old of choicesIn(chat).filter((one) => one.kind === kind).slice(keptPinsMax)) {
-                delete all[keyOf(old)];
-            }
+            const alike = choicesIn(chat).filter((one) => one.kind === kind && one.isOn === isOn);
+            for (const old of alike.slice(keptPinsMax)) delete all[keyOf(old)];
         }
         if (about) return;
         chat[flags[/** @type {keyof typeof flags} */ (kind)]] = isOn;
         const isOvertaken = kind !== "top" && atMs > 0 && atMs < (chat.last?.atMs ?? 0);
-        if (isOvertaken && all.archive?.isOn) chat.isArchived = !await this.#isWoken(chat);
+        if (!isOvertaken || !all.archive?.isOn) return;
+        // The message that has brought the chat back may be gone, so its time decides.
+        if (kind === "mute" && isOn && atMs < (chat.wokenAtMs ?? 0)) chat.isArchived = true;
+        if (chat.isArchived) await this.#wakeAfter(chat, Math.max(atMs, all.archive.atMs));
     }
 
     /** @param {Chat} saved From a backup or a transfer, whose messages are here by now. */
@@ -134,26 +135,37 @@ export class Choices {
         return await result(this.#payloads.count(read)) + await result(this.#payloads.count(goneKey(message))) > 0;
     }
 
-    /** @param {Chat} chat Whether a message has brought it back from the archive. */
-    async #isWoken(chat) {
-        const { name } = chat;
-        const cursor = this.#entries.index("chat").openCursor(IDBKeyRange.bound([name, 0], [name, Infinity]), "prev");
-        return (await collect(cursor, 100)).some((entry) => entry.type !== "event" && wakes(chat, entry));
+    /** @param {Chat} chat @param {number} atMs The messages after this time have come ahead of a choice. */
+    async #wakeAfter(chat, atMs) {
+        const range = IDBKeyRange.bound([chat.name, 0], [chat.name, Infinity]);
+        for (let count = 100; ; count *= 4) {
+            /** @type {Entry[]} */
+            const latest = (await collect(this.#entries.index("chat").openCursor(range, "prev"), count)).reverse();
+            if (latest.length === count && latest[0].atMs > atMs) continue;
+            for (const entry of latest) if (entry.type !== "event" && entry.atMs > atMs) wake(chat, entry);
+            return;
+        }
     }
 }
 
 /**
- * Makes choices of this person, and tells those whom they concern, in one transaction.
+ * Makes choices of this person, and tells those whom they concern, in one transaction. A pin for others can be refused,
+ * so it counts here when it is sent.
  *
  * @param {import("./database.js").Database} database
  * @param {Omit<Choice, "atMs">[]} wishes Of one chat and one kind.
  * @param {number} nowMs
  */
 export const choose = (database, wishes, nowMs) => database.change(async (changes, transaction) => {
-    const made = [];
-    for (const wish of wishes) made.push(await new Choices(changes, transaction).make(wish, nowMs));
+    const choices = new Choices(changes, transaction);
     const to = wishes[0].kind === "pin" ? wishes[0].chat : database.user;
-    for (const content of tellChoices(made)) changes.store.addTask({ to, content });
+    const made = [];
+    for (const wish of wishes) {
+        const choice = await choices.date(wish, nowMs);
+        if (to === database.user) await choices.take(choice);
+        made.push(choice);
+    }
+    for (const content of tellChoices(made)) sendClaim(changes.store, to, content);
 }, "strict");
 
 /**

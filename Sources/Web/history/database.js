@@ -86,7 +86,8 @@ export class Database {
             // A leader of release 0.7 has changed entries without voiding their sheets, and without chores.
             if (!(await result(records.get("leader")))?.hasUpkeep) {
                 payloads.delete(below("sheet"));
-                if (await result(transaction.objectStore("entries").getKey(IDBKeyRange.lowerBound(0)))) {
+                if (await result(transaction.objectStore("chats").count())) {
+                    addChore(payloads, ["claim", this.user], { chat: this.user });
                     for (const what of ["files", "texts"]) addChore(payloads, ["index", what]);
                 }
             }

@@ -27,7 +27,7 @@ import { ticks } from "./ticks.js";
  * A decrypted message with its id. Besides the types of payloads, `content` can be `waiting`, `lost` or an `event`.
  *
  * @typedef {Place & { content: import("../encryption/content.js").Content, message?: string,
- *     isByAdmin?: boolean }} Message
+ *     isByAdmin?: Entry["isByAdmin"] }} Message
  */
 
 /**
@@ -57,7 +57,7 @@ import { ticks } from "./ticks.js";
  * @property {boolean} [isDeclined] The person has refused its request to erase the chat.
  * @property {boolean} [isFolded] A member has written it where only admins may.
  * @property {boolean} [isMention] It names this person in a group.
- * @property {boolean} [isByAdmin] An admin has deleted it.
+ * @property {true | "doubtful"} [isByAdmin] An admin has deleted it. Doubtful if only this account says so.
  * @property {boolean} [isEdited]
  * @property {boolean} [isForwarded]
  * @property {number} [lifetimeS]
@@ -163,13 +163,17 @@ export const begun = (entry, hasBegun) => hasBegun && entry.lifetimeS && !entry.
     ? { ...entry, endsAtMs: Date.now() + entry.lifetimeS * 1000 } : entry;
 
 /**
- * Whether a message brings its chat back from the archive. The choices may have overtaken it.
+ * A message may bring its chat back from the archive. The choices may have overtaken it.
  *
  * @param {import("./store.js").Chat} chat
  * @param {Pick<Entry, "atMs" | "isFolded" | "isMention">} entry
  */
-export const wakes = ({ isMuted, choices: { archive, mute } = {} }, { atMs, isFolded, isMention }) =>
-    atMs > (archive?.atMs ?? 0) && !isFolded && (isMention || (atMs > (mute?.atMs ?? 0) ? !isMuted : isMuted));
+export function wake(chat, { atMs, isFolded, isMention }) {
+    const { isArchived, isMuted, choices: { archive, mute } = {} } = chat;
+    if (!isArchived || isFolded || atMs <= (archive?.atMs ?? 0)) return;
+    if (!isMention && (atMs > (mute?.atMs ?? 0) ? isMuted : !isMuted)) return;
+    Object.assign(chat, { isArchived: false, wokenAtMs: isMention ? 0 : atMs });
+}
 
 /** @param {Entry} entry */
 export const isPlaceholder = ({ type }) => type === "waiting" || type === "lost";

@@ -23,7 +23,7 @@ import { goneKey } from "./witness.js";
  * @typedef {object} Job
  * @property {string} name The same name must mean the same batches.
  * @property {"backup" | "transfer"} source A backup also brings back what was deleted on this device only.
- * @property {boolean} [undeletes] No deletion counts, except that of another author with its line.
+ * @property {boolean} [undeletes] No deletion counts, except one with a line that another account has caused here.
  */
 
 export const batchSize = 500;
@@ -99,7 +99,8 @@ export class Intake {
             const same = named.find((one) => one.chat === entry.chat && one.author === entry.author);
             if (entry.isByAdmin && same && (this.#job.source === "transfer" || isPlaceholder(same))) {
                 const [{ chat, author, atMs }, content] = [same, { type: "deletion", about: fromBase64(same.message) }];
-                await changes.messages.change({ chat, author, atMs, content, isByAdmin: true });
+                const isByAdmin = same.type === "gone" && !this.#isDoubtful(same) ? true : entry.isByAdmin;
+                await changes.messages.change({ chat, author, atMs, content, isByAdmin });
             }
             if (seen.has(name) || !await this.#lacks(changes, entry, same, gone)) continue;
             if (name) seen.add(name);
@@ -107,7 +108,7 @@ export class Intake {
             if (gone && record.content) for (const key of [goneKey(`${record.id}`), deletionsKey]) payloads.delete(key);
             if (same) {
                 if (entry.unread && !same.unread) (await changes.store.chat(entry.chat)).unread++;
-                await changes.store.put({ ...same, ...entry });
+                await changes.store.put({ ...same, isByAdmin: undefined, ...entry });
                 await changes.marks.confirmOpened(entry.chat, entry.message ?? "");
             } else added.push({ ...entry, key: await places.next(entry.atMs) });
         }
@@ -138,8 +139,13 @@ export class Intake {
         if (!undeletes && entry.atMs <= ((await store.chat(entry.chat)).erasedUpToMs ?? -Infinity)) return false;
         const isNamed = entry.message && (entry.type === "text" || entry.isByAdmin);
         if (!same) return isNamed || !this.#times.has(`${entry.chat} ${entry.atMs}`);
-        const isBack = undeletes && same.type === "gone" && !same.isByAdmin && same.author === this.#database.user;
+        const isBack = undeletes && same.type === "gone" && this.#isDoubtful(same);
         return entry.type === "text" && (isPlaceholder(same) || isBack);
+    }
+
+    /** @param {Entry} line Whether the thief of a device of this account can have deleted its message. */
+    #isDoubtful({ isByAdmin, author }) {
+        return isByAdmin ? isByAdmin === "doubtful" : author === this.#database.user;
     }
 }
 

@@ -1,7 +1,7 @@
 import { toBase64 } from "../encryption/bytes.js";
 import { isControl } from "../encryption/content.js";
 import { signalled } from "./calls.js";
-import { begun, changed, entryOf, isPlaceholder, wakes } from "./entry.js";
+import { begun, changed, entryOf, isPlaceholder, wake } from "./entry.js";
 import { setLifetime } from "./lifetimes.js";
 import { streamOf } from "./store.js";
 import { hasTwoTicks, ticks } from "./ticks.js";
@@ -127,14 +127,13 @@ export class Messages {
         }
         if (["text", "file", "unknown", "waiting", "lost"].includes(content.type)) return this.#addText(message, known);
         if (known) await this.#store.remove(known);
-        if (notes.includes(content.type)) return id === undefined ? this.#keepNote(message) : undefined;
-        if (content.type === "choices") return id === undefined ? this.#keepNote(message, "claim") : undefined;
-        if (content.type === "deletion" && (content.author ?? author) !== author) {
-            if (id === undefined) return this.#keepNote(message, "claim");
-            return this.#undo.put({ before: { chat: name, type: "gone" }, claim: message }, id);
+        if (notes.includes(content.type)) return id === undefined ? this.#keepNote(message, "note") : undefined;
+        const writers = (await this.#store.chats(name))[0]?.writers;
+        if (content.type === "choices" || (content.type === "deletion" && (content.author ?? author) !== author)) {
+            if (id === undefined) return this.#keepNote({ ...message, writers }, "claim", content.type);
+            return name !== author && this.#undo.put({ before: { chat: name, type: "gone" }, claim: message }, id);
         }
-        if (content.type !== "event" && !isOpenToMembers(content)
-            && isBarred((await this.#store.chats(name))[0]?.writers, author, atMs)) return undefined;
+        if (content.type !== "event" && !isOpenToMembers(content) && isBarred(writers, author, atMs)) return undefined;
         const note = (/** @type {any} */ event) => this.#store.append({
             chat: name, author, atMs, type: "event", text: "", event, id, message: message.message,
         });
@@ -194,10 +193,11 @@ export class Messages {
         return undefined;
     }
 
-    /** @param {Message} note */
-    async #keepNote(note, kind = "note") {
-        if (note.author !== this.#user && await result(this.#payloads.count(below("chore", kind))) > notesMax) return;
-        this.#store.addChore([kind, note.atMs, note.origin ?? 0], note);
+    /** @param {Message & { writers?: object }} note @param {string[]} kind */
+    async #keepNote(note, ...kind) {
+        const count = await result(this.#payloads.count(below("chore", ...kind, note.author)));
+        if (note.author !== this.#user && count > notesMax) return;
+        this.#store.addChore([...kind, note.author, note.atMs, note.origin ?? 0], note);
     }
 
     /**
@@ -257,7 +257,7 @@ export class Messages {
         if (entry.lifetimeS && entry.id === undefined && !isForbidden) setLifetime(chat, entry.lifetimeS, 0);
         if (unread && isForbidden) entry.isFolded = true;
         else if (unread && entry.isMention) chat.isMentioned = true;
-        if (wakes(chat, entry)) chat.isArchived &&= false;
+        wake(chat, entry);
         if (waiting) {
             // Nobody has seen the text yet.
             const isNew = unread && entry.type === "text" && !waiting.unread;
@@ -297,7 +297,10 @@ export class Messages {
             if (changes.length <= earlyMax) this.#payloads.put({ changes, endsAtMs }, key);
         }
         // A repeated deletion changes nothing here, but its refusal must be told.
-        if (entry && message.id !== undefined) await result(this.#undo.put({ before: entry, type }, message.id));
+        if (entry && message.id !== undefined) {
+            const { choices } = await this.#store.chat(entry.chat);
+            await result(this.#undo.put({ before: entry, type, ...(type === "deletion" && { choices }) }, message.id));
+        }
         if (!entry || !next) return;
         if (type === "deletion") this.#removals.forget(entry);
         if (type === "deletion") this.#removals.release(entry);

@@ -77,7 +77,10 @@ export class OwnMessages {
         // Readers ignore an edit or a deletion that is too late, so this device must not show it either.
         const isTimed = undo?.type && sentAtMs && undo.type !== "reaction";
         if (isTimed && !mayChange(undo.type, at(sentAtMs), at(undo.before.atMs))) return this.refuse(id, "TOO_LATE");
-        if (undo?.claim) this.#store.addChore(["claim", id], { ...undo.claim, atMs: sentAtMs || undo.claim.atMs });
+        if (undo?.claim) {
+            const { writers } = await this.#store.chat(undo.claim.chat);
+            this.#store.addChore(["claim", id], { ...undo.claim, atMs: sentAtMs || undo.claim.atMs, writers });
+        }
         if (undo) await result(this.#undo.delete(id));
         const entry = await this.#byId(id);
         if (entry?.isDoubted !== undefined) return undefined;
@@ -121,11 +124,16 @@ export class OwnMessages {
         const all = await this.#unmarked((send) => (send.id !== id ? send : []));
         const { file, chat } = all.find((send) => send.id === id) ?? {};
         if (file && code === "UNKNOWN_USER") await this.#store.takeFileAnswer(file, chat, true);
-        const before = (await result(this.#undo.get(id)))?.before;
+        const { before, choices } = await result(this.#undo.get(id)) ?? {};
         if (!before) return;
         await result(this.#undo.delete(id));
         // The entry may have disappeared meanwhile.
-        if (before.type !== "gone" && await result(this.#entries.count(before.key))) await this.#store.put(before);
+        if (before.type !== "gone" && await result(this.#entries.count(before.key))) {
+            await this.#store.put(before);
+            const { choices: left = {} } = await this.#store.chat(before.chat);
+            for (const key in choices) if (key.endsWith(before.message)) left[key] ??= choices[key];
+            this.#store.removals.ended.delete(before.key);
+        }
         await this.note(before.chat, { event: "unchanged", code });
     }
 

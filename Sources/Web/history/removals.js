@@ -10,8 +10,8 @@ export class Removals {
     #gone = new Set();
     /** @type {string[]} */
     #forgotten = [];
-    /** @type {Entry[]} */
-    ended = [];
+    /** @type {Map<number, Entry>} */
+    ended = new Map();
     #hasMarked = false;
     #entries;
     #payloads;
@@ -67,7 +67,7 @@ export class Removals {
      */
     forget(entry) {
         const { message, author, type, file, id } = entry;
-        this.ended.push(entry);
+        this.ended.set(entry.key, entry);
         if (message && (author === this.#user || type === "waiting")) this.forgetCopy(author, message);
         if (type === "text" && id !== undefined) this.forgetCopy(author, id);
         if (file && id !== undefined) this.#sources.delete(file.id);

@@ -45,6 +45,7 @@ import { writersAfter } from "./writers.js";
  * @property {boolean} [isMuted]
  * @property {boolean} [isPinned]
  * @property {boolean} [isArchived] Until the next message, unless the chat is muted.
+ * @property {number} [wokenAtMs] Of that message; 0 for a mention.
  * @property {Record<string, { isOn: boolean, atMs: number }>} [choices] By kind, and a message's id.
  * @property {boolean} [isMentioned] An unread message names this person.
  * @property {import("./writers.js").Writers} [writers] Only admins write in this group.
@@ -252,7 +253,7 @@ export class Store {
 
     /** Writes the conversations, and returns what is new on the screen. */
     async end() {
-        for (const { chat, message } of this.removals.ended) {
+        for (const { chat, message } of this.removals.ended.values()) {
             const { choices = {} } = await this.chat(chat);
             for (const kind of ["star", "pin"]) delete choices[`${kind} ${message}`];
         }

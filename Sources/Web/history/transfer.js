@@ -45,7 +45,8 @@ export function entryFrom(saved, user) {
         const event = JSON.parse(new TextDecoder().decode(fromBase64(saved.event)));
         const line = { chat, author, atMs, text: "" };
         if (event.event === "unreadable") return { ...line, type: "lost", message: saved.had };
-        if (saved.deleted) return { ...line, type: "gone", message: saved.deleted, isByAdmin: true };
+        if (saved.deleted && !chat.startsWith("~")) return undefined;
+        if (saved.deleted) return { ...line, type: "gone", message: saved.deleted, isByAdmin: "doubtful" };
         return event.event === "undelivered"
             ? { ...line, type: "gone", lifetimeS: event.lifetimeS, tick: ticks.sent, loss }
             : { ...line, type: "event", event };

@@ -155,6 +155,13 @@ export function merge(backups) {
     return backups.length > 1 ? merged.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0)) : merged;
 }
 
+/** @param {Saved[][]} versions The oldest first. @returns {Saved[]} Each message's first record, and no deletion. */
+export function mergeOldest(versions) {
+    const seen = new Set();
+    return merge(versions.map((records) =>
+        records.filter(({ chat, id, deleted }) => chat && !deleted && !(id && seen.has(id)) && seen.add(id))));
+}
+
 /** @param {Saved} later @param {Saved} earlier @returns {Saved} */
 function joined(later, earlier) {
     if (!later.chat || !earlier.chat) return { id: later.id };

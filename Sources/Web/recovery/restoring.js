@@ -12,7 +12,7 @@ import { t } from "../languages/text.js";
 import { keysOf, readCode, wrongCode } from "./code.js";
 import { followContacts, frozen } from "./contacts.js";
 import { changeChain, publishPrekey } from "./entries.js";
-import { deviceOf, merge, openHead, openHeadBy, parse } from "./format.js";
+import { deviceOf, merge, mergeOldest, openHead, openHeadBy, parse } from "./format.js";
 import { BackupReading } from "./reading.js";
 
 // A new device takes the place of the lost ones.
@@ -133,10 +133,8 @@ export async function takeOverVersions(home, versions, { devices, skipsDamage, r
     const latest = new Map(versions.map((one) => [one.device, one]));
     const chosen = (readsAll ? versions : [...latest.values()]).filter(({ device }) => devices.includes(device));
     const reading = await new BackupReading(home, progress).load(chosen, skipsDamage, readsAll);
-    const seen = new Set();
-    const isFirst = (/** @type {Saved} */ { chat, id }) => chat && !(id && seen.has(id)) && seen.add(id);
-    const records = merge(reading.backups.map(({ records }) => (readsAll ? records.filter(isFirst) : records)));
-    return (await addMissing(reading, records, readsAll)).added;
+    const all = reading.backups.map(({ records }) => records);
+    return (await addMissing(reading, readsAll ? mergeOldest(all) : merge(all), readsAll)).added;
 }
 
 /** @param {BackupReading} reading @param {Saved[]} records */

@@ -1,17 +1,21 @@
 import { Refusal } from "../api/api.js";
+import { compose } from "../device/sending.js";
 import { toBase64 } from "../encryption/bytes.js";
 import { mayChange } from "../encryption/content.js";
 import { Choices, choicesIn, readChoices, tellChoices } from "../history/choices.js";
 import { Chores } from "../history/chores.js";
+import { sendClaim } from "../history/outgoing.js";
 import { wasAdmin } from "../history/roles.js";
 
 // Messages that count only if their sender had the right: choices, and deletions of other people's messages.
 
 /** @typedef {import("../history/entry.js").Message} Message */
+/** @typedef {import("../history/changes.js").Changes} Changes */
 /** @typedef {import("../history/database.js").Database} Database */
 /** @typedef {{ database: Database, report: (changed: import("../history/store.js").Changed) => void }} History */
 /** @typedef {import("./commands.js").Means} Means */
 /** @typedef {{ members?: { user: string, admin: boolean }[], writers?: { sinceMs: number } }} Group */
+/** @typedef {Message & Pick<Group, "writers"> & { key: any[] }} Claim It has the `writers` of its arrival. */
 
 /**
  * Those of a group stay stored while the nodes do not answer for it.
@@ -21,8 +25,16 @@ import { wasAdmin } from "../history/roles.js";
  * @returns {Promise<void>}
  */
 export async function settleClaims(means, history) {
-    const all = /** @type {(import("../history/chores.js").Chore & Message)[]} */ (
-        await new Chores(history.database, "claim").all());
+    const { database } = history;
+    const chores = await new Chores(database, "claim").all();
+    for (const { key, to, content } of chores.filter(({ to }) => to)) {
+        const times = await database.times(to, content.about);
+        await means.ask((state) => {
+            compose(state, to, content, times);
+            state.updates.push({ type: "settled", key });
+        });
+    }
+    const all = /** @type {(import("../history/chores.js").Chore & Claim)[]} */ (chores.filter(({ to }) => !to));
     const groups = new Set(all.map(({ chat }) => chat).filter((chat) => chat.startsWith("~")));
     for (const claim of all.filter(({ chat }) => !groups.has(chat))) await settle(means, history, claim, {});
     for (const name of groups) {
@@ -50,47 +62,54 @@ async function lookAt({ api, ask, list }, name) {
     }
 }
 
-/** @param {Means} means @param {History} history @param {Message & { key: any[] }} claim @param {Group} group */
+/** @param {Means} means @param {History} history @param {Claim} claim @param {Group} group */
 async function settle(means, { database, report }, claim, group) {
     const { user } = database;
     const isAllowed = !claim.content || await hasRight(means, database, claim, group);
     report(await database.change(async (changes, transaction) => {
         transaction.objectStore("payloads").delete(claim.key);
-        if (!claim.content) await tellNewDevice(changes, user);
-        else if (claim.content.type === "deletion") await takeDeletion(changes, claim, isAllowed);
-        else if (isAllowed) {
+        if (!claim.content) await tellOwnDevices(changes, user);
+        else if (!isAllowed) await tellRefusal(changes, claim, "NOT_AN_ADMIN");
+        else if (claim.content.type === "deletion") await takeDeletion(changes, claim, user);
+        else {
             for (const choice of readChoices(claim, user)) await new Choices(changes, transaction).take(choice);
         }
     }));
 }
 
-/** @param {Means} means @param {Database} database @param {Message} claim @param {Group} group */
+/** @param {Means} means @param {Database} database @param {Claim} claim @param {Group} group */
 async function hasRight({ ask }, database, claim, { members, writers }) {
     const { chat, atMs, origin, content } = claim;
     if (content.type === "deletion") return chat.startsWith("~") && wasAdmin(database, claim, members);
-    if (chat !== database.user) return !writers || atMs <= writers.sinceMs || wasAdmin(database, claim, members);
+    // The rule may have ended since, and a device that was away learns of it only now.
+    const isOpen = [claim.writers, writers].every((rule) => !rule || atMs <= rule.sinceMs);
+    if (chat !== database.user) return isOpen || wasAdmin(database, claim, members);
     // The thief of a removed device must not silence a chat.
     return ask(async (state) => (await state.chain(chat)).devices.has(BigInt(origin?.[0] ?? 0)));
 }
 
 /**
- * Stars and pins go with their messages, in the transfer.
+ * For a new device, and after release 0.7. Stars and pins go with their messages, in the transfer.
  *
- * @param {import("../history/changes.js").Changes} changes
+ * @param {Changes} changes
  * @param {string} to
  */
-async function tellNewDevice({ store }, to) {
+async function tellOwnDevices({ store }, to) {
     const settings = (await store.chats()).flatMap(choicesIn).filter(({ about }) => !about);
-    for (const content of tellChoices(settings)) store.addTask({ to, content });
+    for (const content of tellChoices(settings)) sendClaim(store, to, content);
 }
 
-/** @param {import("../history/changes.js").Changes} changes @param {Message} claim @param {boolean} isAllowed */
-async function takeDeletion({ store, messages, own }, { chat, atMs, id, content }, isAllowed) {
-    const { author: from, about } = content;
-    if (isAllowed) await messages.change({ chat, author: from, atMs, content, isByAdmin: true });
-    if (id === undefined) return;
-    const isLate = (await store.named(toBase64(about), chat))
+/** @param {Changes} changes @param {Claim} claim @param {string} user */
+async function takeDeletion(changes, claim, user) {
+    const { chat, atMs, content, content: { author: from, about } } = claim;
+    const isByAdmin = claim.author === user ? "doubtful" : true;
+    await changes.messages.change({ chat, author: from, atMs, content, isByAdmin });
+    const isLate = (await changes.store.named(toBase64(about), chat))
         .some((entry) => !mayChange("deletion", { from, sentAtMs: atMs }, { from, sentAtMs: entry.atMs }));
-    const code = isAllowed ? isLate && "TOO_LATE" : "NOT_AN_ADMIN";
-    if (code) await own.note(chat, { event: "unchanged", code });
+    if (isLate) await tellRefusal(changes, claim, "TOO_LATE");
+}
+
+/** @param {Changes} changes @param {Claim} claim @param {string} code Only the sending device shows it. */
+async function tellRefusal({ own }, { chat, id }, code) {
+    if (id !== undefined) await own.note(chat, { event: "unchanged", code });
 }

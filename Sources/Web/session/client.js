@@ -71,6 +71,7 @@ export async function openClient(options) {
         const changed = await change;
         tabs.share({ type: "changed", ...changed });
         if (changed.hasTasks) tabs.send({ tasks: true });
+        if (changed.hasChores) tabs.send({ chores: true });
     };
     const names = Object.getOwnPropertyNames(Commands.prototype).filter((name) => name !== "constructor");
     const calls = names.map((name) => [name, (/** @type {any[]} */ ...values) => tabs.call(name, values)]);

@@ -147,6 +147,7 @@ export async function lead({ account, database, api, node, share, term, socket }
     return {
         take(command) {
             if (command.tasks) takeTasks();
+            if (command.chores) void commands.settleClaims();
             if (command.see) see(command.see).catch(fail);
             if (command.watch) connection.tell((s) => s.watch(command.watch));
             if (command.typing) connection.tell((s, nowMs) => s.type(command.typing, nowMs, command.isRecording));

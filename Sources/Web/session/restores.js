@@ -26,6 +26,7 @@ import { compareReceived, tellReceived } from "./received-elsewhere.js";
  * @typedef {object} Past
  * @property {Map<string, Mark & { mayMark: boolean, hasContent: boolean, wasDoubted?: boolean }>} own This account's
  *     messages, by id.
+ * @property {Map<string, number>} others The times of other members' messages, by id.
  * @property {Map<string, number>} lifetimes By conversation.
  * @property {(atMs: number) => boolean} isDoubted
  */
@@ -47,7 +48,7 @@ const noId = 0;
  */
 export async function followRestore(device, database, { backupAtMs = 0, restoredAtMs, generation = 1 }, isOwn) {
     const { state, state: { self: { restores = [], changedAtMs = Infinity } } } = device;
-    const { own, lifetimes, awaited, latestMs } = await readHistory(database, state.user);
+    const { own, others, lifetimes, awaited, latestMs } = await readHistory(database, state.user);
     if (isOwn) await tellReceived(state, database, backupAtMs, restoredAtMs);
     const notedAtMs = Math.ceil(state.nowMs + state.self.clockMs);
     state.changeSelf({ restores: [...restores, { restoredAtMs, generation, notedAtMs }].slice(-knownMax) });
@@ -66,7 +67,7 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
     const fromMs = isGuess ? heardUpToMs - copyLifetimeMs : backupAtMs;
     state.changeSelf({ doubtedMs: [...(state.self.doubtedMs ?? []), [fromMs, endMs]].slice(-knownMax) });
     /** @type {Past} */
-    const past = { own, lifetimes, isDoubted: (atMs) => fromMs <= atMs && atMs <= endMs };
+    const past = { own, others, lifetimes, isDoubted: (atMs) => fromMs <= atMs && atMs <= endMs };
     const { copies, hasLost } = choose(state, past, fromMs);
     sendAgain(device, copies);
     announce(state, copies, endMs);
@@ -160,6 +161,8 @@ const hasOneTick = ({ mayMark, tick, loss }) => mayMark && tick === ticks.sent &
 async function readHistory(database, user) {
     /** @type {Past["own"]} */
     const own = new Map();
+    /** @type {Past["others"]} */
+    const others = new Map();
     /** @type {Map<string, number>} The chats that owe a receipt, with the time of the latest such message. */
     const awaited = new Map();
     let latestMs = 0;
@@ -167,6 +170,7 @@ async function readHistory(database, user) {
         const { author, chat, message, id, atMs, tick = 0, loss, endsAtMs, isDoubted: wasDoubted, key, origin } = entry;
         if (!message) continue;
         if (id === undefined || (tick >= ticks.sent && !loss)) latestMs = Math.max(latestMs, atMs);
+        if (author !== user && isGroup(chat)) others.set(message, atMs);
         if (author !== user) continue;
         const hasContent = (entry.type === "text" || entry.event?.event === "erased") && !entry.call;
         const mayMark = hasContent && chat !== user;
@@ -178,7 +182,7 @@ async function readHistory(database, user) {
         }
     }
     const lifetimes = new Map((await database.chats()).map((chat) => [chat.name, chat.lifetimeS]));
-    return { own, lifetimes, awaited, latestMs };
+    return { own, others, lifetimes, awaited, latestMs };
 }
 
 /** @param {State} state @param {Past} past @param {number} sinceMs */
@@ -244,8 +248,9 @@ const isRepeatable = ({ type, note, lifetimeS }, currentS) =>
 function isLate({ user: from, nowMs, self }, past, { type, about }) {
     if (type !== "edit" && type !== "deletion") return false;
     const target = past.own.get(toBase64(about));
-    if (!target || (target.tick === ticks.sent && past.isDoubted(target.atMs))) return false;
-    return !mayChange(type, { from, sentAtMs: nowMs + self.clockMs }, { from, sentAtMs: target.atMs });
+    if (target?.tick === ticks.sent && past.isDoubted(target.atMs)) return false;
+    const sentAtMs = target?.atMs ?? past.others.get(toBase64(about));
+    return sentAtMs !== undefined && !mayChange(type, { from, sentAtMs: nowMs + self.clockMs }, { from, sentAtMs });
 }
 
 /**

@@ -58,8 +58,9 @@ def test_an_admin_deletes_a_members_message_for_everybody(world):
     jonas.see("dialog", "It stays on your other devices")
     jonas.push("Keep it")
     # As a changed client does.
-    act(jonas, """const { message: about, author } = (await home.client.entries(value)).find(({ text }) => text);
-        await home.client.send({ to: value, kind: "DELETION", about, author, body: { text: "" } })""", group)
+    act(jonas, """const entry = (await home.client.entries(value)).find(({ text }) => text);
+        const { deleteAsAdmin } = await import("/history/outgoing.js");
+        await home.client.share(deleteAsAdmin(home.client.database, entry))""", group)
     jonas.see(".event", "Only admins of the group can do this")
 
     def ask(tab):

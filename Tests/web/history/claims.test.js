@@ -1,13 +1,18 @@
 // Admins' deletions and choices, in every order of arrival. Node has no database, so this runs only in browsers.
 
 import { Refusal } from "../../../Sources/Web/api/api.js";
-import { toBase64, u64 } from "../../../Sources/Web/encryption/bytes.js";
+import { State } from "../../../Sources/Web/device/state.js";
+import { fromBase64, toBase64, u64 } from "../../../Sources/Web/encryption/bytes.js";
 import { isControl, readContent, writeContent } from "../../../Sources/Web/encryption/content.js";
+import { createDevice } from "../../../Sources/Web/encryption/device.js";
+import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
 import { choose, chosenEntries } from "../../../Sources/Web/history/choices.js";
+import { Chores } from "../../../Sources/Web/history/chores.js";
 import { Database } from "../../../Sources/Web/history/database.js";
 import { Intake } from "../../../Sources/Web/history/intake.js";
+import { deleteAsAdmin } from "../../../Sources/Web/history/outgoing.js";
 import { choicesOf, savedOf, takeChoices } from "../../../Sources/Web/history/transfer.js";
-import { merge } from "../../../Sources/Web/recovery/format.js";
+import { merge, mergeOldest } from "../../../Sources/Web/recovery/format.js";
 import { settleClaims } from "../../../Sources/Web/session/claims.js";
 import { same, test } from "../suite.js";
 
@@ -36,6 +41,11 @@ const choices = (atMs, kind, on, about) =>
     ({ type: "choices", choices: [{ chat: group, kind, on, about: about && idOf(about), changedAtMs: BigInt(atMs) }] });
 /** @param {Parameters<typeof choices>} choice */
 const own = (...choice) => message(choice[0], user, choices(...choice), { chat: user });
+/** @param {number} atMs @param {boolean} on @param {number} about */
+const pin = (atMs, on, about, author = "jonas") => message(atMs, author, choices(atMs, "pin", on, about));
+/** @param {number} from @param {number} count */
+const run = (from, count) => Array.from({ length: count }, (_, i) => from + i);
+const keys = createDevice(user, 7n, systemRandomness);
 
 /** @template T @param {T[]} all @returns {T[][]} */
 const orders = (all) => (all.length < 2 ? [all]
@@ -48,6 +58,12 @@ class Reader {
     writers;
     /** @type {number | undefined} */
     drainedAtMs = 1;
+    /** @type {{ incoming: { to: string } }[]} */
+    held = [];
+    /** @type {() => Promise<unknown>} Waits for the group's events. */
+    list = async () => undefined;
+    /** @type {{ id: number, to: string, content: any }[]} */
+    sent = [];
 
     /** @param {Database} database */
     constructor(database) {
@@ -57,15 +73,27 @@ class Reader {
     /** @param {any[]} updates */
     async take(...updates) {
         await this.database.save(new Map(), updates);
-        const { admins, writers, drainedAtMs } = this;
+        const { admins, writers, list } = this;
         const get = async () => {
             if (typeof admins === "string") throw new Refusal(admins, "");
             return { writers, members: ["ada", "jonas"].map((user) => ({ user, admin: admins.includes(user) })) };
         };
-        const state = { link: { drainedAtMs }, held: { all: [] }, chain: () => ({ devices: new Set([8n]) }) };
         /** @type {any} */
-        const means = { api: { get }, list: async () => {}, ask: async (/** @type {any} */ act) => act(state) };
+        const means = { api: { get }, list, ask: (/** @type {any} */ act) => this.#step(act) };
         await settleClaims(means, { database: this.database, report() {} });
+    }
+
+    /** @param {(state: State) => unknown} act */
+    async #step(act) {
+        const state = new State(await keys, new Map(), systemRandomness, /** @type {any} */ ({}));
+        state.link.drainedAtMs = this.drainedAtMs;
+        Object.assign(state, {
+            held: { all: this.held }, chain: () => ({ devices: new Set([8n]) }), takeId: () => this.sent.length + 1,
+        });
+        const answer = await act(state);
+        this.sent.push(...state.drafts.all.map(({ id, to, json }) => ({ id, to, content: readContent(json) })));
+        await this.database.save(new Map(), state.updates);
+        return answer;
     }
 
     /** @param {any[]} updates */
@@ -88,8 +116,8 @@ class Reader {
     }
 
     /** @param {any[]} records @param {"backup" | "transfer"} source @param {object} [settings] */
-    async restore(records, source, settings = {}) {
-        const intake = await Intake.open(this.database, { name: "test", source });
+    async restore(records, source, settings = {}, undeletes = false) {
+        const intake = await Intake.open(this.database, { name: "test", source, undeletes });
         await intake.add(JSON.parse(JSON.stringify(records)));
         await intake.end((...within) => takeChoices(...within, JSON.parse(JSON.stringify(settings))));
     }
@@ -155,6 +183,183 @@ if (globalThis.indexedDB) {
         await reader.database.know(group, { everAdmins: ["ada"] });
         await reader.take();
         same(await reader.lines(), ["by admin"]);
+    }));
+
+    test("an admin's deletion waits for the events that tell of the role", async () => {
+        const promoted = event(30, "promoted", "jonas", "ada");
+        /** @type {((reader: Reader) => Partial<Reader>)[]} */
+        const delays = [
+            () => ({ drainedAtMs: undefined }),
+            () => ({ held: [{ incoming: { to: group } }] }),
+            (reader) => ({ list: () => reader.database.save(new Map(), [/** @type {any} */ (promoted)]) }),
+            (reader) => ({ list: () => Promise.reject(Object.assign(reader, { drainedAtMs: undefined })) }),
+        ];
+        for (const [i, delay] of delays.entries()) {
+            await onDevice(async (reader) => {
+                await Object.assign(reader, delay(reader)).take(text(), byAdmin());
+                await new Reader(reader.database).take(promoted);
+                same([await reader.lines(), await reader.database.hasChores("claim")], [["Egg 10"], undefined], `${i}`);
+            });
+        }
+        await onDevice(async (reader) => {
+            reader.list = () => Promise.reject(new Refusal("OFFLINE", "the events have expired"));
+            await reader.take(text(), byAdmin());
+            same(await reader.lines(), ["by admin"]);
+        });
+    });
+
+    test("no flood of claims takes the room of an admin's deletion", () => onDevice(async (reader) => {
+        const wrong = (/** @type {number} */ atMs) => byAdmin(atMs, { author: "otto" });
+        await reader.database.save(new Map(), /** @type {any[]} */ ([text(),
+            ...run(100, 1001).map((atMs) => pin(atMs, false, 9, "ada")), ...run(2000, 1010).map(wrong),
+            byAdmin(4000)]));
+        const claims = await new Chores(reader.database, "claim").all();
+        same([claims.length, claims.filter(({ atMs }) => atMs === 4000).length], [1001 + 1001 + 1, 1]);
+    }));
+
+    test("claims of this device are no tasks, and go out once", () => onDevice(async (reader) => {
+        const { database } = reader;
+        await reader.take(text());
+        await choose(database, [{ chat: group, kind: "mute", isOn: true }], 20);
+        await deleteAsAdmin(database, (await database.entries(group))[0]);
+        await reader.take({ type: "newcomer", chat: user, tells: true });
+        await reader.take();
+        await reader.take();
+        same([...(await database.tasks(0)).values()].filter((task) => "to" in task), []);
+        same(reader.sent.map(({ to, content }) => `${to} ${content.type} ${content.author}`).sort(),
+            ["mira choices undefined", "mira choices undefined", "~coop deletion jonas"]);
+    }));
+
+    test("the choices of release 0.7 go out once after the upgrade", () => onDevice(async (reader) => {
+        await reader.database.keep(group, { isMuted: true });
+        for (const term of ["first", "second"]) {
+            await reader.database.claim(term);
+            await reader.take();
+            await reader.take();
+        }
+        same(reader.sent, [{ id: 1, to: user, content: readContent(writeContent(choices(0, "mute", true))) }]);
+    }));
+
+    test("an own pin counts only if it counts for the others", async () => {
+        const sent = { type: "sent", id: 1, sentAtMs: 30 };
+        /** @type {[object, { sinceMs: number } | undefined, number[], string[]][]} */
+        const cases = [
+            [sent, undefined, [10], []], [sent, { sinceMs: 25 }, [], ["NOT_AN_ADMIN"]],
+            [{ type: "refused", id: 1, code: "UNKNOWN_GROUP" }, undefined, [], ["UNKNOWN_GROUP"]],
+        ];
+        for (const [outcome, writers, pins, lines] of cases) {
+            await onDevice(async (reader) => {
+                await reader.take(text());
+                const about = toBase64(idOf(10));
+                await choose(reader.database, [{ chat: group, kind: "pin", about, isOn: true }], 20);
+                await Object.assign(reader, { writers }).take();
+                same(await reader.chosen("pin"), []);
+                await reader.take(outcome);
+                same([await reader.chosen("pin"), await reader.lines()], [pins, ["Egg 10", ...lines]]);
+            });
+        }
+    });
+
+    test("a pin counts by the rule of its time", () => onDevice(async (reader) => {
+        await reader.database.keep(group, { writers: { admins: ["ada"], sinceMs: 15 } });
+        await reader.take(text(10), text(11), text(12), pin(20, true, 10), pin(21, true, 11, "ada"),
+            message(22, "ada", { type: "text", text: "All write", note: "allWrite" }), pin(23, true, 12));
+        same(await reader.chosen("pin"), [12, 11]);
+    }));
+
+    test("no number of unpins ends another pin", () => onDevice(async (reader) => {
+        await reader.take(text(), pin(20, true, 10), ...run(100, 55).map((atMs) => pin(atMs, false, atMs)));
+        same([await reader.chosen("pin"), Object.keys((await reader.chat()).choices).length], [[10], 51]);
+    }));
+
+    test("a refused deletion brings back its star and its pin", async () => {
+        const deletion = message(30, user, { type: "deletion", about: idOf(10) }, { id: 1, message: undefined });
+        const [late, full] = [{ type: "sent", id: 1, sentAtMs: 49 * hour }, { type: "refused", id: 1, code: "FULL" }];
+        for (const steps of [[[deletion], [late]], [[deletion, full]]]) {
+            await onDevice(async (reader) => {
+                await reader.take(message(10, user, { type: "text", text: "Egg" }), own(15, "star", true, 10),
+                    pin(16, true, 10));
+                for (const step of steps) await reader.take(...step);
+                same([await reader.chosen("star"), await reader.chosen("pin")], [[10], [10]]);
+            });
+        }
+    });
+
+    test("an emptied chat keeps its choices", () => onDevice(async (reader) => {
+        await reader.take(text(), own(11, "top", true), own(12, "archive", true));
+        await reader.database.change((changes) => changes.clear(group));
+        const { isPinned, isArchived } = await reader.chat();
+        same([isPinned, isArchived], [true, true]);
+    }));
+
+    test("a late choice archives no chat that a message has brought back", async () => {
+        const [archive, mute] = [own(9, "archive", true), own(11, "mute", true)];
+        const many = run(12, 120).map((atMs) => text(atMs));
+        const cases = [
+            [[archive], [text(), ...many], [mute]],
+            [[archive], [text(10, { lifetimeS: 5 }), text(12)], [], [mute]],
+            [[archive], [text(), event(13, "renamed", "ada")], [mute], [own(12, "mute", false)]],
+            [[own(8, "mute", true)], [text(10, { text: "@mira" }), ...many], [archive]],
+        ];
+        for (const [i, steps] of cases.entries()) {
+            await onDevice(async (reader) => {
+                for (const step of steps) {
+                    await reader.take(...step);
+                    await reader.database.see(group, Infinity);
+                    await reader.database.removeEnded(Date.now() + hour);
+                }
+                same((await reader.chat()).isArchived, false, `Case ${i}`);
+            });
+        }
+    });
+
+    test("earlier versions bring back what only this account calls an admin's deletion", async () => {
+        const [before, after] = await onDevice(async (reader) => {
+            await reader.take(text());
+            const before = await reader.saved();
+            await reader.take(byAdmin());
+            return [before, await reader.saved()];
+        });
+        const transfer = (/** @type {Reader} */ reader) => reader.restore(after, "transfer");
+        /** @type {[(reader: Reader) => Promise<unknown>, string][]} */
+        const cases = [
+            [async () => {}, "Egg 10"],
+            [(reader) => reader.restore(after, "backup"), "Egg 10"],
+            [(reader) => reader.take(text()).then(() => transfer(reader)), "Egg 10"],
+            [(reader) => reader.take(text(), byAdmin(20, { author: user }), event(30, "demoted", "ada", user)),
+                "Egg 10"],
+            [(reader) => reader.take(text(), byAdmin()).then(() => transfer(reader)), "by admin"],
+            [(reader) => reader.take(text(), byAuthor).then(() => transfer(reader)), "by admin"],
+            [(reader) => transfer(reader).then(() => reader.take(byAdmin())), "by admin"],
+        ];
+        for (const [i, [prepare, line]] of cases.entries()) {
+            await onDevice(async (reader) => {
+                await prepare(reader);
+                await reader.restore(mergeOldest([after, before]), "backup", {}, true);
+                const entry = await reader.database.entry(toBase64(idOf(10)));
+                same([await reader.lines(), !!entry?.isByAdmin], [[line], line === "by admin"], `Case ${i}`);
+            });
+        }
+        await onDevice(async (reader) => {
+            await reader.restore([...after, ...before].map((record) => ({ ...record, chat: "jonas" })), "backup");
+            same((await reader.database.entries("jonas")).map(({ text }) => text), ["Egg 10"]);
+        });
+    });
+
+    test("stored choices and claims open", () => onDevice(async (reader) => {
+        const sample = await (await fetch(new URL("../../released/records/browser-choices", import.meta.url))).text();
+        const records = JSON.parse(sample, (_, value) =>
+            (value?.bytes ? fromBase64(value.bytes) : value?.bigint ? BigInt(value.bigint) : value));
+        for (const [name, value, key] of records) await reader.database.write(name, (store) => store.put(value, key));
+        same([await reader.lines(), await reader.chosen("star"), await reader.chosen("pin")],
+            [["by admin", "by admin", "Egg 12", "Egg 13", "Egg 14"], [14], [14]]);
+        // Only `everAdmins` tells of the roles now.
+        reader.admins = "UNKNOWN_GROUP";
+        await reader.take({ type: "sent", id: 9, sentAtMs: 60 });
+        await reader.take();
+        same([await reader.lines(), await reader.chosen("pin")], [[...Array(4).fill("by admin"), "Egg 14"], []]);
+        same(reader.sent.map(({ content }) => content.choices.map((/** @type {any} */ { kind }) => kind).join()),
+            ["top", "top,archive"]);
     }));
 
     test("an admin's own device deletes only what the others delete", async () => {

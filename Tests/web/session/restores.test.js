@@ -123,6 +123,22 @@ test("restores: a change of the lost time without a seed causes a line", async (
     same(takeLines(state), ["reader2"]);
 });
 
+test("restores: the notice appears if an admin's deletion goes again too late", async () => {
+    const about = toBase64(new Uint8Array(16));
+    const isTold = async (/** @type {number} */ hours) => {
+        const state = await newState();
+        keep(state, 1, 1500, { type: "deletion", about, author: "bob" });
+        const [message, seed] = [toBase64(new Uint8Array(16).fill(1)), { key: new Uint8Array(32) }];
+        state.copies.change(1, { to: "~coop", storedAtMs: 1500, message, seed });
+        state.nowMs = hours * 3600_000;
+        const line = { chat: "~coop", author: "bob", message: about, type: "gone", atMs: 500 };
+        const device = /** @type {any} */ ({ state, session: { dropStreams() {} } });
+        await followRestore(device, history([line]), lostTime, false);
+        return !!state.self.isRestoreNew;
+    };
+    same([await isTold(47), await isTold(49)], [false, true]);
+});
+
 test("restores: the notice appears if later copies may have pushed out those of the lost time", async () => {
     /** @param {number} count @param {number} atMs */
     const isTold = async (count, atMs) => {

@@ -302,6 +302,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/history/new-writers.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/history/outgoing.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/history/own-messages.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/history/poll.js"

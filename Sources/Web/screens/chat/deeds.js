@@ -1,4 +1,5 @@
 import { ask, copy, toast } from "../../elements/dialogs.js";
+import { deleteAsAdmin } from "../../history/outgoing.js";
 import { t, tCount } from "../../languages/text.js";
 import { canShare, saveFiles, share } from "../media/handing-out.js";
 import { whileThere } from "./ended.js";
@@ -94,9 +95,9 @@ async function remove(home, entries) {
     if (!answer) return false;
     for (const entry of entries) {
         const { chat: to, message: about } = entry;
-        const author = entry.author === home.user ? undefined : entry.author;
         if (answer === "me") await home.client.remove(entry);
-        else await home.client.send({ to, kind: "DELETION", about, author, body: { text: "" } });
+        else if (entry.author !== home.user) await home.client.share(deleteAsAdmin(home.client.database, entry));
+        else await home.client.send({ to, kind: "DELETION", about, body: { text: "" } });
     }
     if (asAdmin && answer === "all" && home.isAway) toast(t("The deletion goes out when you are connected."));
     return true;

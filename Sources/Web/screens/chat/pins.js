@@ -1,4 +1,4 @@
-import { ask } from "../../elements/dialogs.js";
+import { ask, toast } from "../../elements/dialogs.js";
 import { icon, make, refill, tool } from "../../elements/make.js";
 import { chosenEntries, isChosen, pinsMax } from "../../history/choices.js";
 import { number, t } from "../../languages/text.js";
@@ -25,7 +25,8 @@ export async function pin(home, entry, isOn) {
         text: t("This chat has no room for another pinned message."),
         more: [make("p", { class: "cut hint", dir: "auto" }, preview(home, oldest))],
     })) return;
-    await markMessages(home, "pin", oldest ? [[oldest, false], [entry, true]] : [[entry, isOn]]);
+    const isStored = await markMessages(home, "pin", oldest ? [[oldest, false], [entry, true]] : [[entry, isOn]]);
+    if (isStored && home.isAway && entry.chat !== home.user) toast(t("The change goes out when you are connected."));
 }
 
 /** @param {Home} home @param {Entry} entry A cross could also mean that only this person hides the bar. */
