@@ -119,18 +119,6 @@ export class Changes {
         else this.#payloads.delete(key);
     }
 
-    /**
-     * Empties a conversation on this device.
-     *
-     * @param {string} name
-     */
-    async clear(name) {
-        await this.marks.erase(name, Infinity);
-        await this.store.removals.clear(name);
-        const chat = await this.store.chat(name);
-        Object.assign(chat, { last: null, unread: 0, draft: "" });
-    }
-
     /** @param {number} key @param {Partial<Entry>} fields */
     async amend(key, fields) {
         const entry = await result(this.#entries.get(key));

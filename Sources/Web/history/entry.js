@@ -145,13 +145,6 @@ export function changed(entry, { chat, author, content, isByAdmin, ...change }) 
 }
 
 /**
- * The text of an entry, as lists and searches show it.
- *
- * @param {Entry} entry
- */
-export const plainText = ({ text, file }) => (file ? (file.name ?? "") : text);
-
-/**
  * An entry whose time on the screen has begun, if it disappears.
  *
  * @template {Omit<Entry, "key">} E

@@ -41,14 +41,9 @@ export class Removals {
         this.forget(entry);
     }
 
-    /** @param {string} name Its files stay on the nodes for the others. */
-    async clear(name) {
-        for (const entry of await this.#entriesIn(name)) this.delete(entry);
-    }
-
     /** @param {string} name @param {number} upToMs An erasure can arrive behind later messages. */
     async erase(name, upToMs) {
-        for (const entry of (await this.#entriesIn(name)).filter(({ atMs }) => atMs <= upToMs)) {
+        for (const entry of (await this.entriesIn(name)).filter(({ atMs }) => atMs <= upToMs)) {
             this.delete(entry, true);
             this.release(entry);
         }
@@ -56,7 +51,7 @@ export class Removals {
 
     /** @param {string} name @param {number} upToMs */
     async wouldEraseMessages(name, upToMs) {
-        const entries = await this.#entriesIn(name);
+        const entries = await this.entriesIn(name);
         return entries.some(({ type, note, atMs }) => type === "text" && note !== "erase" && atMs <= upToMs);
     }
 
@@ -95,7 +90,7 @@ export class Removals {
     }
 
     /** @param {string} name @returns {Promise<Entry[]>} */
-    #entriesIn(name) {
+    entriesIn(name) {
         return result(this.#entries.index("chat").getAll(IDBKeyRange.bound([name, 0], [name, Infinity])));
     }
 }

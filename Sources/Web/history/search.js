@@ -1,5 +1,4 @@
 import { fold, wordsOf } from "../typing/search.js";
-import { plainText } from "./entry.js";
 import { rangeOf, readRun, sheetKey, spansOf } from "./sheets.js";
 import { collect, result } from "./transaction.js";
 
@@ -15,7 +14,7 @@ const scanSize = 200;
 const sheetsAtOnce = 32;
 
 /** @param {Entry} entry @returns {string} */
-const lineOf = (entry) => (entry.call ? "" : fold(plainText(entry) ?? "").replaceAll("\n", " "));
+const lineOf = ({ call, file, text }) => (call ? "" : fold((file ? file.name : text) ?? "").replaceAll("\n", " "));
 
 /**
  * The messages with all words of a query, the latest first, as they are found. Each step takes one transaction.

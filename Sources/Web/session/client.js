@@ -162,8 +162,6 @@ export async function openClient(options) {
         keep: (...options) => /** @type {any} */ (share(database.keep(...options))),
         /** @type {Database["remove"]} */
         remove: (...options) => /** @type {any} */ (share(database.remove(...options))),
-        /** @param {string} chat */
-        clear: (chat) => share(database.change((changes) => changes.clear(chat))),
         /** @param {number} key @param {Partial<import("../history/entry.js").Entry>} fields */
         amend: (key, fields) => share(database.change((changes) => changes.amend(key, fields))),
         /** @param {string} group @param {import("../history/writers.js").Writers} [writers] */

@@ -8,6 +8,7 @@ import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
 import { choose, chosenEntries } from "../../../Sources/Web/history/choices.js";
 import { Chores } from "../../../Sources/Web/history/chores.js";
+import { clearChat } from "../../../Sources/Web/history/clearing.js";
 import { Database } from "../../../Sources/Web/history/database.js";
 import { Intake } from "../../../Sources/Web/history/intake.js";
 import { deleteAsAdmin } from "../../../Sources/Web/history/outgoing.js";
@@ -287,7 +288,7 @@ if (globalThis.indexedDB) {
 
     test("an emptied chat keeps its choices", () => onDevice(async (reader) => {
         await reader.take(text(), own(11, "top", true), own(12, "archive", true));
-        await reader.database.change((changes) => changes.clear(group));
+        await clearChat(reader.database, group);
         const { isPinned, isArchived } = await reader.chat();
         same([isPinned, isArchived], [true, true]);
     }));

@@ -278,6 +278,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/history/chores.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/history/clearing.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/history/database.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/history/destroyed.js"

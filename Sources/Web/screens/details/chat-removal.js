@@ -1,4 +1,5 @@
 import { ask } from "../../elements/dialogs.js";
+import { clearChat } from "../../history/clearing.js";
 import { t } from "../../languages/text.js";
 import { go } from "../../wording/route.js";
 
@@ -9,13 +10,16 @@ const confirm = (title, text, deed) =>
     ask({ title, text, keep: t("Keep it"), choices: [{ value: "yes", text: deed, isBad: true }] });
 
 /** @param {Home} home @param {string} chat */
+const clear = ({ client }, chat) => client.share(clearChat(client.database, chat));
+
+/** @param {Home} home @param {string} chat */
 export async function deleteChat(home, chat) {
     const text = home.membersOf(chat).length > 0
         ? t("Its messages are deleted on this device only. You stay in the group.")
         : t("Its messages are deleted on this device only. Others keep theirs.");
     if (!await confirm(t("Delete this chat for you?"), text, t("Delete the chat"))) return;
     home.draftFiles.keep(chat, []);
-    await home.client.clear(chat);
+    await clear(home, chat);
     go("");
 }
 
@@ -41,5 +45,5 @@ export async function agreeToErase(home, chat) {
     const text = t("All messages between you and {name} are deleted on your devices.", { name: home.titleOf(chat) });
     if (!await confirm(t("Erase this chat for both?"), text, t("Erase it"))) return;
     if (home.reaches(chat)) await home.client.send({ to: chat, kind: "ERASURE", body: { text: "" } });
-    else await home.client.clear(chat);
+    else await clear(home, chat);
 }
