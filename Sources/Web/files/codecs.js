@@ -1,9 +1,8 @@
-import { Reader } from "./cleaning/blanked.js";
+import { need, Reader } from "./cleaning/blanked.js";
 import { Box, placesIn } from "./cleaning/box.js";
-import { holds } from "./cleaning/letters.js";
 import { elementsIn } from "./cleaning/matroska.js";
 import { MovieTrack } from "./cleaning/movie-track.js";
-import { ids } from "./webm.js";
+import { ids, isMatroska } from "./webm.js";
 
 /**
  * @typedef {object} Codecs
@@ -20,6 +19,9 @@ const names = [
     [/^(hvc1|hev1|dvh[1e])|HEVC/, "HEVC"], [/^avc[13]|AVC/, "H.264"], [/^av01|AV1/, "AV1"], [/^vp09|VP9/, "VP9"],
     [/^ap(c[hnso]|4[hx])|PRORES/, "ProRes"], [/^mp4v|MPEG4/, "MPEG-4"], [/^[sh]263/, "H.263"],
 ];
+
+/** Before the first pictures of a Matroska file. */
+const elementsMax = 4096;
 
 /** @param {string} code */
 const nameOf = (code) => names.find(([codes]) => codes.test(code))?.[1] ?? code.replace(/^V_|[^\w./-]/g, "");
@@ -41,7 +43,7 @@ async function ofMatroska(file) {
     const codes = [];
     for await (const { id, codec } of elementsIn(file)) {
         if (id === ids.cluster) break;
-        codes.push(codec);
+        need(codes.push(codec) <= elementsMax);
     }
     const code = codes.find((code) => code.startsWith("V_")) ?? "";
     return { pictures: nameOf(code), hasSound: codes.some((code) => code.startsWith("A_")) };
@@ -55,7 +57,7 @@ async function ofMatroska(file) {
 export async function codecsOf(video) {
     const file = new Reader(video);
     try {
-        return await (holds(await file.read(0, 4), "\x1aE\xdf\xa3") ? ofMatroska(file) : ofBoxes(file));
+        return await (isMatroska(await file.read(0, 4)) ? ofMatroska(file) : ofBoxes(file));
     } catch {
         return undefined;
     }

@@ -12,9 +12,10 @@ import { cleanTiff } from "./cleaning/tiff.js";
 // Removes from a picture, a video or a sound what its camera or an editor has added: position, time, device, comments,
 // thumbnails, and all that follows its end. Only the parts that draw or play it are copied, so its quality stays.
 
-const cameraEndings = [
+const mediaEndings = [
     "jpg jpeg png webp heic heif hif avif jxl tif tiff dng cr2 cr3 crw nef arw raf orf rw2 pef srw",
     "mov mp4 m4v 3gp webm mkv avi mts m2ts mpg wmv mxf insv lrv",
+    "mp3 mp2 aac m4a m4b ogg oga opus spx weba mka flac wav w64 aif aiff aifc caf wma wv tta ape mpc au snd dsf dff",
 ].flatMap((line) => line.split(" "));
 /** The third packet of a transport stream begins within these. */
 const headBytes = 400;
@@ -45,7 +46,8 @@ const formats = [
     [pattern("OggS\0"), cleanOgg],
     [pattern("RIFF????WAVE"), cleanWave],
     [pattern("ID3?\0", "fLaC"), cleanStream],
-    // A frame of MP3 or AAC.
+    // Zeros before a tag, and a frame of MP3 or AAC.
+    [/^(00)+4944330[234]00/, cleanStream],
     [/^ff(f[0-389ab]|e[23])/, cleanStream],
     // BigTIFF, raw pictures, JPEG 2000 and Photoshop.
     [pattern("II+\0", "MM\0+", "IIRO", "IIRS", "IIU\0", "II\x1a\0", "FUJIFILMCCD", "FOVb", "\0MRM")],
@@ -54,9 +56,11 @@ const formats = [
     [pattern("RIFF????AVI ", "0&\xb2u", "FLV\x01", "\x06\x0e+4", "\0\0\x01\xba")],
     [/^(47[04].{373}){2}47|^(.{8}47[04].{373}){2}.{8}47/],
     [pattern("FORM????AIF", "caff\0", "RF64????WAVE", "BW64????WAVE")],
+    // WavPack, True Audio, Sun's AU, Wave64 and DSD.
+    [pattern("wvpk???\0", "TTA1?\0", ".snd\0", "riff.\x91", "DSD \x1c\0")],
 ];
-/** BMP, icons and a bare JPEG XL have no room for a position. */
-const harmless = pattern("BM", "\0\0\x01\0", "\xff\x0a");
+/** BMP, icons, a bare JPEG XL, AMR and MIDI have no room for a position. */
+const harmless = pattern("BM", "\0\0\x01\0", "\xff\x0a", "#!AMR", "MThd");
 
 /** @param {Blob} file */
 const headOf = async (file) => new Uint8Array(await file.slice(0, headBytes).arrayBuffer());
@@ -72,7 +76,7 @@ const formatOf = (head) => formats.find(([begin]) => begin.test(toHex(head)));
 export async function mayHaveMetadata(file) {
     const head = await headOf(file);
     const ending = /\.(\w+)$/.exec(file.name)?.[1].toLowerCase() ?? "";
-    const claims = /^(image|video)\//.test(file.type) || cameraEndings.includes(ending);
+    const claims = /^(image|video|audio)\//.test(file.type) || mediaEndings.includes(ending);
     // SVG is a document, and systems take TypeScript for a video.
     const isText = head.every((byte) => byte >= 9);
     return !!formatOf(head) || (claims && !isText && !harmless.test(toHex(head)));

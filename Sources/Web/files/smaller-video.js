@@ -18,6 +18,8 @@ const savedBytesMin = 2_000_000;
 const tailMs = 300;
 /** A recording that exceeds its original by more has pauses. */
 const surplusSMax = 1.5;
+/** A player that stands for so long has hung, or was paused from outside: by a key, or by a call. */
+const standingSMax = 8;
 
 /** @typedef {{ rate: number, bytes: number, durationS: number, type: string }} Plan */
 
@@ -72,6 +74,28 @@ class SoundTap {
     }
 }
 
+/** Counts the frames that a player shows. A recording repeats the last one while the decoder lags. */
+class FrameCount {
+    #shown = 0;
+    #video;
+
+    /** @param {HTMLVideoElement} video */
+    constructor(video) {
+        this.#video = video;
+        const count = () => {
+            this.#shown++;
+            video.requestVideoFrameCallback(count);
+        };
+        video.requestVideoFrameCallback?.(count);
+    }
+
+    /** The original may have few frames itself. A browser that reports none gets no verdict. */
+    get hasLagged() {
+        const all = this.#video.getVideoPlaybackQuality().totalVideoFrames;
+        return this.#shown > 0 && this.#shown < Math.min(all / 2, this.#video.duration * framesPerSecond.least);
+    }
+}
+
 /**
  * @param {HTMLVideoElement} video
  * @param {Plan} plan
@@ -93,13 +117,19 @@ async function record(video, { rate, type }, { tap, signal, progress }) {
     const parts = /** @type {Blob[]} */ ([]);
     recorder.ondataavailable = ({ data }) => parts.push(data);
     const done = new AbortController();
-    const timer = setInterval(() => {
-        context.drawImage(video, 0, 0, width, height);
-        tap?.listen();
-        progress(video.currentTime / video.duration);
-    }, 1000 / framesPerSecond.most);
+    const frames = new FrameCount(video);
+    let timer;
     try {
         await new Promise((resolve, reject) => {
+            let [lastS, standingTicks] = [0, 0];
+            timer = setInterval(() => {
+                context.drawImage(video, 0, 0, width, height);
+                tap?.listen();
+                progress(video.currentTime / video.duration);
+                standingTicks = video.currentTime !== lastS || video.ended || document.hidden ? 0 : standingTicks + 1;
+                lastS = video.currentTime;
+                if (standingTicks > standingSMax * framesPerSecond.most) reject(new Error("the video stands"));
+            }, 1000 / framesPerSecond.most);
             // A hidden tab draws no frames.
             const follow = () => {
                 if (video.ended) return;
@@ -109,6 +139,8 @@ async function record(video, { rate, type }, { tap, signal, progress }) {
             };
             document.addEventListener("visibilitychange", follow, { signal: done.signal });
             signal.addEventListener("abort", reject, { signal: done.signal });
+            const followPlayer = () => video.ended || recorder[video.paused ? "pause" : "resume"]();
+            for (const type of ["pause", "play"]) video.addEventListener(type, followPlayer, { signal: done.signal });
             video.onerror = reject;
             video.onended = () => setTimeout(() => recorder.stop(), tailMs);
             recorder.onerror = reject;
@@ -122,7 +154,7 @@ async function record(video, { rate, type }, { tap, signal, progress }) {
         clearInterval(timer);
         for (const track of stream.getTracks()) track.stop();
     }
-    return new Uint8Array(await new Blob(parts).arrayBuffer());
+    return { bytes: new Uint8Array(await new Blob(parts).arrayBuffer()), hasLagged: frames.hasLagged };
 }
 
 /**
@@ -137,7 +169,7 @@ export async function makeSmaller(file, plan, options) {
     const tap = new SoundTap();
     try {
         const hasSound = (await codecsOf(file))?.hasSound ?? true;
-        const bytes = await withVideo(file, 0, (video, state) => {
+        const { bytes, hasLagged } = await withVideo(file, 0, (video, state) => {
             if (state !== "shown") throw new Error("the video does not play");
             return record(video, plan, { ...options, tap: hasSound ? tap : undefined });
         });
@@ -147,7 +179,8 @@ export async function makeSmaller(file, plan, options) {
         const lengthS = await withVideo(smaller, 0, async ({ duration }, state) => (state === "shown" ? duration : 0));
         const isWhole = Number.isFinite(lengthS) && lengthS >= plan.durationS - tailMs / 1000;
         if (!isWhole || smaller.size >= file.size) throw new Error("the recording is cut off, or not smaller");
-        const isJerky = frames < plan.durationS * framesPerSecond.least || lengthS > plan.durationS + surplusSMax;
+        const isJerky = hasLagged || frames < plan.durationS * framesPerSecond.least
+            || lengthS > plan.durationS + surplusSMax;
         return { file: smaller, isSilent: hasSound && !tap.isHeard, isJerky };
     } finally {
         void tap.close();

@@ -6,6 +6,8 @@ import { join, u64 } from "../encryption/bytes.js";
 export const ids = {
     head: 0x1a45dfa3, segment: 0x18538067, info: 0x1549a966, scale: 0x2ad7b1, duration: 0x4489, tracks: 0x1654ae6b,
     track: 0xae, trackNumber: 0xd7, video: 0xe0, alphaMode: 0x53c0, groupedBlock: 0xa1,
+    seeks: 0x114d9b74, trackType: 0x83, trackName: 0x536e, codec: 0x86, checksum: 0xbf, room: 0xec,
+    muxer: 0x4d80, writer: 0x5741,
     cluster: 0x1f43b675, time: 0xe7, block: 0xa3, blockGroup: 0xa0,
     cues: 0x1c53bb6b, cue: 0xbb, cueTime: 0xb3, cuePlace: 0xb7, cueTrack: 0xf7, cueCluster: 0xf1,
 };
@@ -14,6 +16,9 @@ const keyFrameFlag = 0x80;
 
 /** @param {Uint8Array} bytes */
 const numberOf = (bytes) => bytes.reduce((sum, byte) => sum * 256 + byte, 0);
+
+/** @param {Uint8Array} bytes */
+export const isMatroska = (bytes) => numberOf(bytes.subarray(0, 4)) === ids.head;
 
 /** @param {number} id @param {...(Uint8Array | number)} parts Each number takes eight bytes, whatever its value. */
 function element(id, ...parts) {
@@ -61,7 +66,7 @@ function* elementsOf(bytes, more = []) {
  * @param {number} [soundMs] The length of a voice. Without it, this is a video that lasts until its last block.
  */
 export function withIndex(bytes, soundMs) {
-    if (numberOf(bytes.subarray(0, 4)) !== ids.head) return bytes;
+    if (!isMatroska(bytes)) return bytes;
     const all = [...elementsOf(bytes.slice())];
     const [tracks, scale, cues, block] = [ids.tracks, ids.scale, ids.cues, ids.block]
         .map((wanted) => all.find(({ id }) => id === wanted));
@@ -101,7 +106,7 @@ export function withIndex(bytes, soundMs) {
  * @returns {number | undefined} How many frames it has, if it is a WebM.
  */
 export function markOpaque(bytes) {
-    if (numberOf(bytes.subarray(0, 4)) !== ids.head) return undefined;
+    if (!isMatroska(bytes)) return undefined;
     let [track, pictures, frames] = [0, 0, 0];
     for (const { id, content } of elementsOf(bytes, [ids.tracks, ids.track, ids.video, ids.blockGroup])) {
         if (id === ids.trackNumber) track = numberOf(content);

@@ -37,6 +37,12 @@ def send(sender, reader, path):
     return photos.newest_file(reader)
 
 
+def accept_smaller(tab, name):
+    """On a busy machine the result stutters."""
+    tab.until(f"""(document.querySelectorAll(".shrinker .grow button").forEach((button) => button.click()),
+        !!document.querySelector(".tray [alt='{name}']"))""")
+
+
 def test_videos_sounds_and_rare_pictures_lose_their_position(world):
     mira, jonas = world.pair()
     for name in "place.mov", "place.heic", "place.webm", "upright.mp4":
@@ -81,6 +87,59 @@ def test_what_cannot_be_cleaned_leaves_only_by_choice(world):
     jonas.see(".file", "hens.avi")
     same(photos.newest_file(jonas), AVI["buffer"])
     same(jonas.find(".msg .file").count(), 1)
+
+
+def test_a_draft_outlasts_the_question(world):
+    mira, jonas = world.pair()
+    jonas.tell(mira, "Show me")
+
+    def see_draft():
+        mira.see(".tray", "hens.avi")
+        same((mira.page.input_value("#write"), mira.find(".tray li").count()), ("Our hens", 1))
+
+    def send_and_leave():
+        """The file is read only when the chat is left."""
+        mira.page.evaluate("""() => {
+            const { arrayBuffer } = Blob.prototype;
+            const left = new Promise((done) => window.goOn = done);
+            Blob.prototype.arrayBuffer = function () {
+                return left.then(() => arrayBuffer.call(this));
+            };
+        }""")
+        mira.go("")
+        mira.open_chat(jonas.name)
+        mira.see(".tray li")
+        mira.say("Our hens")
+        mira.go("")
+
+    mira.attach(AVI)
+    mira.say("Our hens")
+    mira.see("dialog", "hens.avi")
+    mira.see(".list", "Our hens")
+    mira.page.reload()
+    see_draft()
+
+    send_and_leave()
+    mira.page.evaluate("goOn()")
+    with mira.glimpsing(".toast", "Nothing was sent"):
+        mira.push("Do not send")
+    mira.open_chat(jonas.name)
+    mira.see(".composer [role=alert]", "Nothing was sent")
+    see_draft()
+
+    send_and_leave()
+    mira.open_chat(jonas.name)
+    same((mira.page.input_value("#write"), mira.find(".tray li").count()), ("", 0))
+    mira.page.evaluate("goOn()")
+    mira.push("Do not send")
+    see_draft()
+
+    mira.say("Our hens")
+    mira.click("dialog button", "Send the original")
+    jonas.see(".msg", "Our hens")
+    mira.page.reload()
+    mira.see(".msg", "Our hens")
+    same((mira.page.input_value("#write"), mira.find(".tray li").count()), ("", 0))
 
 
 def test_a_forwarded_file_does_not_pass_its_position_on(world):
@@ -150,8 +209,9 @@ def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     mira.see(".shrinker", "Now 115 MB")
     mira.push("Make smaller")
     mira.page.evaluate("isHidden = false, document.dispatchEvent(new Event('visibilitychange'))")
-    mira.see(".tray [alt='upright.webm']")
-    mira.see_no(WARNING, "silent")
+    mira.until("!document.querySelector('.shrinker progress:not([hidden])')")
+    mira.see_no(".shrinker", "silent")
+    accept_smaller(mira, "upright.webm")
     mira.say("")
     jonas.push("Play the video upright.webm")
     jonas.until(f"{playing.VIDEO}?.ended")
@@ -162,26 +222,48 @@ def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     assert hear(jonas, photos.newest_file(jonas))[1] > 1.9, "sound is missing"
 
 
+def test_a_soundless_video_gets_smaller_while_a_message_is_edited(world):
+    mira, jonas = world.pair()
+    mira.tell(jonas, "Helo")
+    mira.attach(padded(world.folder, "bars.mp4", 5_000_000))
+    mira.see(".shrinker")
+    mira.choose("Edit")
+    mira.page.fill("#write", "Hello")
+    mira.push("Make smaller")
+    mira.until("!document.querySelector('.shrinker progress:not([hidden])')")
+    mira.see_no(".shrinker", "silent")
+    accept_smaller(mira, "bars.webm")
+    same(mira.page.input_value("#write"), "Hello")
+    mira.push("Save the change")
+    jonas.see(".msg", "Hello")
+    mira.say("")
+    jonas.push("Play the video bars.webm")
+    jonas.until(f"{playing.VIDEO}?.ended && {playing.VIDEO}.videoWidth === 160")
+
+
 def test_a_recording_that_is_cut_off_silent_or_jerky_is_told(world):
     mira, _ = world.pair()
     films.write(world.folder / "noise.webm", 12_000_000)
     mira.attach(world.folder / "noise.webm")
-    mira.page.evaluate("""() => {
-        const { play } = HTMLMediaElement.prototype;
-        HTMLMediaElement.prototype.play = function () {
-            HTMLMediaElement.prototype.play = play;
-            this.addEventListener("playing", () => this.currentTime = this.duration, { once: true });
-            return this.play();
-        };
-    }""")
-    mira.push("Make smaller")
-    mira.see(".shrinker", "could not make it smaller")
+    for disturbance in "this.currentTime = this.duration", "this.pause()":
+        mira.page.evaluate(f"""() => {{
+            const {{ play }} = HTMLMediaElement.prototype;
+            HTMLMediaElement.prototype.play = function () {{
+                HTMLMediaElement.prototype.play = play;
+                this.addEventListener("playing", () => {disturbance}, {{ once: true }});
+                return this.play();
+            }};
+        }}""")
+        mira.push("Make smaller")
+        mira.see(".shrinker", "could not make it smaller")
     mira.push("Remove noise.webm")
     mira.attach(padded(world.folder, "upright.mp4", 5_000_000))
-    # As on a slow device whose browser lacks the codec of the sound.
+    # As with a decoder that shows one frame, in a browser that lacks the codec of the sound.
     mira.page.evaluate("""() => {
-        const repeat = setInterval;
-        window.setInterval = (act, ms) => repeat(act, Math.max(ms, 300));
+        HTMLVideoElement.prototype.requestVideoFrameCallback = function (shown) {
+            this.requestVideoFrameCallback = () => {};
+            setTimeout(shown);
+        };
         AudioContext.prototype.createMediaElementSource = function () {
             const silence = new ConstantSourceNode(this, { offset: 0 });
             silence.start();
@@ -189,8 +271,11 @@ def test_a_recording_that_is_cut_off_silent_or_jerky_is_told(world):
         };
     }""")
     mira.push("Make smaller")
-    mira.see(WARNING, "upright.webm is silent")
-    mira.see(WARNING, "upright.webm stutters")
+    mira.see(".shrinker", "is silent. The smaller video stutters")
+    mira.see(".tray [alt='upright.mp4']")
+    review(mira, "flawed-video")
+    mira.push("Use the smaller video")
+    mira.see(".tray [alt='upright.webm']")
 
 
 def test_the_gallery_zooms(world):

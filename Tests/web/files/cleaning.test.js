@@ -18,22 +18,26 @@ const element = (id, ...parts) => id + String.fromCharCode(0x80 + parts.join("")
 /** @param {string} type @param {string} content */
 const chunk = (type, content) => type + le32(content.length) + content;
 
-/** @param {string} handler @param {string} coding @param {number} place Of its one sample, which has six bytes. */
-function track(handler, coding, place) {
-    const table = box("stbl", box("stsd", u32(0), u32(1), box(coding)), box("stsc", ...[0, 1, 1, 1, 1].map(u32)),
+/** @param {string} handler @param {string} entry @param {number} place Of its one sample, which has six bytes. */
+function track(handler, entry, place) {
+    const table = box("stbl", box("stsd", u32(0), u32(1), entry), box("stsc", ...[0, 1, 1, 1, 1].map(u32)),
         box("stsz", ...[0, 0, 1, 6].map(u32)), box("stco", ...[0, 1, place].map(u32)));
     return box("trak", box("mdia", box("hdlr", u32(0), u32(0), handler, "secret"), box("minf", table)));
 }
 
 /** @param {string} second The handler of the track whose sample is secret. */
-const movie = (second, more = "") => [
+const movie = (second, more = "", entry = box("hvc1")) => [
     box("ftyp", "3gp4"), box("mdat", "media!secret"), box("uuid", "secret"),
-    box("moov", track("vide", "hvc1", 20), track(second, "gpmd", 26), box("udta", box("loci", "secret"))), more,
+    box("moov", track("vide", entry, 20), track(second, box("gpmd"), 26), box("udta", box("loci", "secret"))), more,
 ].join("");
 
+/** @param {string} objectType */
+const mp4v = (objectType) =>
+    movie("meta", "", box("mp4v", "\0".repeat(78), box("esds", u32(0), "\x03\x80\x06\0\x01\0\x04\x01", objectType)));
+
 /** @param {string} type Of its track. */
-const matroska = (type) => element("\x1aE\xdf\xa3") + element("\x18S\x80g",
-    element("\x16T\xaek", element("\xae", element("\x83", type), element("\x86", "V_VP9"), element("Sn", "secret"))),
+const matroska = (type, codec = "V_VP9") => element("\x1aE\xdf\xa3") + element("\x18S\x80g",
+    element("\x16T\xaek", element("\xae", element("\x83", type), element("\x86", codec), element("Sn", "secret"))),
     element("\x1fC\xb6u", element("\xa3", "media")), element("\x12T\xc3g", "secret"));
 
 /** @param {number} tag That of the entry which points at the secret. */
@@ -47,6 +51,12 @@ function tiff(tag) {
 const page = (flags, content) => `OggS\0${flags}${"\0".repeat(20)}\x01${String.fromCharCode(content.length)}${content}`;
 const id3 = "ID3\x04\0\0\0\0\0\x06secret";
 const ape = `secretAPETAGEX${[2000, 38, 1, 0, 0, 0].map(le32).join("")}`;
+// The shortest frames: 8 kbit/s at 24 kHz.
+const mp3 = "\xff\xf3\x14\0media".padEnd(24);
+const aac = "\xff\xf1\x50\x80\x01\x9f\xfcmedia";
+const flac = `fLaC${u32(34)}${"i".repeat(34)}\x86\0\0\x06secretmedia\x27\xd9`;
+const id3v1 = "TAGsecret".padEnd(128);
+const jpeg = "\xff\xd8\xff\xe1secret";
 
 const cleanable = {
     movie: movie("meta"),
@@ -54,8 +64,12 @@ const cleanable = {
     tiff: tiff(34_853),
     gif: "GIF89a1234\0\0\0!\xfe\x06secret\0,12345678\0\x02\x05media\0;secret",
     jpegXl: box("JXL ", "\r\n\x87\n") + box("Exif", "secret") + box("jxlc", "media") + box("brob", "secret"),
-    mp3: `${id3}${id3}\0\0\xff\xfbmedia${ape}${"TAGsecret".padEnd(128)}`,
-    flac: `${id3}fLaC${u32(34)}${"i".repeat(34)}\x86\0\0\x06secretmedia`,
+    mpeg4: mp4v("\x20"),
+    mp3: `${id3}${id3}\0\0${mp3}${ape}${id3v1}`,
+    joinedMp3: (id3 + mp3 + id3v1).repeat(2),
+    mp3BehindZeros: `\0\0${id3}${mp3}`,
+    joinedAac: (id3 + aac).repeat(2),
+    flac: id3 + flac,
     wave: chunk("RIFF", `WAVE${chunk("fmt ", "12")}${chunk("data", "media!")}${chunk("guan", "secret")}`),
     ogg: page("\x02", "OpusHead") + page("\0", "OpusTags".padEnd(255, "secret")) + page("\x01", "secret")
         + page("\0", "media"),
@@ -80,7 +94,7 @@ test("a fuzzed video or sound does not grow, and a second cleaning finds nothing
             const once = await cleaned(bytes);
             if (!once) continue;
             holds(once.length <= bytes.length + 1, `${name} ${bytes} does not grow`);
-            same(await cleaned(once) ?? once, once, `${name} ${bytes}`);
+            same(await cleaned(once), once, `${name} ${bytes}`);
         }
     }
 });
@@ -90,6 +104,10 @@ test("a file that may keep a position never counts as cleaned, and is known by i
         subtitles: movie("sbtl"), fragments: movie("meta", box("moof")), cut: movie("meta").slice(0, -3),
         matroskaSubtitles: matroska("\x11"), dng: tiff(50_706), rawWithBoxes: movie("meta").replace("3gp4", "crx "),
         avi: chunk("RIFF", "AVI secret"), camcorder: "\0\0\0\0G\x40".padEnd(192, "s").repeat(3),
+        motionJpeg: mp4v("\x6c"), pngFrames: movie("meta", "", box("png ")),
+        unknownCodec: matroska("\x01", "V_JPEG2000"),
+        mp3WithPhoto: mp3 + jpeg, flacWithPhoto: flac + jpeg, joinedFlac: flac + flac,
+        wavPack: "wvpk\x01\0\0\0secret", trueAudio: "TTA1\x01\0secret", au: ".snd\0\0\0\x20secret",
         unfinishedWave: chunk("RIFF", `WAVE${chunk("data", "")}${"\0".repeat(16)}`),
     };
     for (const [name, content] of Object.entries(contents)) {
@@ -98,10 +116,31 @@ test("a file that may keep a position never counts as cleaned, and is known by i
     }
 });
 
+test("an unknown sound is known by its type or its ending", async () => {
+    for (const [name, type] of [["a", "audio/x-new"], ["a.ape", ""], ["a.mp3", ""]]) {
+        holds(await mayHaveMetadata(new File(["\0secret"], name, { type })), name);
+    }
+});
+
+test("a file that would take minutes is given up", async () => {
+    const elements = (/** @type {number} */ count) => "\xe7\x80".repeat(count);
+    same(await cleaned(bytesOf(matroska("\x01") + elements(600_000))), undefined);
+    same(await codecsOf(new Blob([bytesOf(element("\x1aE\xdf\xa3") + elements(5000))])), undefined);
+    // All pages share one long table of colours.
+    const [colours, pageBytes] = [400_000, 54];
+    const pages = (/** @type {number} */ count) => bytesOf(`MM\0*${u32(8)}` + Array.from({ length: count }, (_, i) => {
+        const entries = [[262, 1, 1], [273, 1, 0], [279, 1, 1], [320, colours, 8 + count * pageBytes]]
+            .map(([tag, count, value]) => u32((tag << 16) | 4) + u32(count) + u32(value));
+        return `\0\x04${entries.join("")}${u32(i + 1 < count ? 8 + (i + 1) * pageBytes : 0)}`;
+    }).join("") + "\0".repeat(4 * colours));
+    same([!!await cleaned(pages(2)), !!await cleaned(pages(3))], [true, false]);
+});
+
 test("a file without room for a position gets no warning", async () => {
     for (const [content, name, type] of [
         ["let a: number;\n", "a.ts", "video/mp2t"], ["<svg/>", "a.svg", "image/svg+xml"], ["", "a.jpg", ""],
         ["\xff\x0a\0", "a.jxl", "image/jxl"], ["BM\0", "a.bmp", "image/bmp"], ["\xff\xfea\0", "a.txt", ""],
+        ["#EXTM3U\n", "a.m3u", "audio/x-mpegurl"], ["MThd\0", "a.mid", "audio/midi"],
     ]) same(await mayHaveMetadata(new File([bytesOf(content)], name, { type })), false, name);
 });
 

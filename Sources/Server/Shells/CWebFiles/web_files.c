@@ -406,6 +406,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/screens/chat/delivery.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/screens/chat/draft.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/screens/chat/emoji.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/screens/chat/ended.js"

@@ -1,8 +1,11 @@
 // The parts of a video point at each other, so a cleaning leaves each in its place. The file is never read whole.
 
 const windowBytes = 64 * 1024;
-/** Bounds the work for a damaged file. A video has a few parts for each second. */
-const partsMax = 1 << 20;
+// These bound the work for an odd file. A video has a few parts for each second, and an MP3 has 38 frames.
+const partsMax = 1 << 16;
+const readsMax = 1 << 19;
+const passesMax = 4;
+const spareWindows = 4096;
 const zeroBytes = 1024 * 1024;
 
 /** @param {unknown} condition Or else the file is damaged, or could be spoilt. @returns {asserts condition} */
@@ -16,6 +19,8 @@ export function need(condition) {
 /** Reads small parts of a file that lie close together. */
 export class Reader {
     #window = { start: 0, bytes: new Uint8Array() };
+    #reads = 0;
+    #loadedBytes = 0;
     #file;
 
     /** @param {Readable} file */
@@ -31,8 +36,11 @@ export class Reader {
      * @param {number} length
      */
     async read(start, length) {
+        need(++this.#reads <= readsMax);
         const end = Math.min(this.size, start + length);
         if (start < this.#window.start || end > this.#window.start + this.#window.bytes.length) {
+            this.#loadedBytes += Math.max(end - start, windowBytes);
+            need(this.#loadedBytes <= passesMax * this.size + spareWindows * windowBytes);
             const slice = this.#file.slice(start, Math.min(this.size, Math.max(end, start + windowBytes)));
             this.#window = { start, bytes: new Uint8Array(await slice.arrayBuffer()) };
         }

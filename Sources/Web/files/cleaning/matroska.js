@@ -4,17 +4,15 @@ import { textAt } from "./letters.js";
 
 // Cleans WebM and MKV (RFC 9559). Tags, titles, dates, chapters and attachments become empty room.
 
-const more = {
-    seeks: 0x114d9b74, trackType: 0x83, trackName: 0x536e, codec: 0x86, checksum: 0xbf, room: 0xec,
-    muxer: 0x4d80, writer: 0x5741,
-};
 const entered = [ids.segment, ids.info, ids.tracks, ids.track];
 const kept = [
-    ids.head, more.seeks, ids.scale, ids.duration, more.muxer, more.writer, ids.cluster, ids.time, ids.block,
+    ids.head, ids.seeks, ids.scale, ids.duration, ids.muxer, ids.writer, ids.cluster, ids.time, ids.block,
     ids.blockGroup, ids.cues,
 ];
 /** Pictures and sound. Drones write their position into subtitles. */
 const trackTypes = [1, 2];
+/** In other codecs, each frame can be a whole file with a camera's record. Some ids wrap any codec. */
+const knownCodecs = /^(A_|V_(VP[89]|AV1|PRORES|MPEG[4HI]\/ISO\/))/;
 const headerBytesMax = 12;
 const codecBytesMax = 32;
 
@@ -27,7 +25,7 @@ function roomOf(size) {
     const width = Math.min(8, size - 1);
     const length = (1n << BigInt(7 * width)) | BigInt(size - 1 - width);
     const digits = Array.from({ length: width }, (_, i) => Number((length >> BigInt(8 * (width - 1 - i))) & 255n));
-    return Uint8Array.of(more.room, ...digits);
+    return Uint8Array.of(ids.room, ...digits);
 }
 
 /**
@@ -41,7 +39,8 @@ export async function* elementsIn(file) {
         const isEntered = entered.includes(id) || (id === ids.cluster && isOpen);
         const end = at + start + (isEntered ? 0 : length);
         need(start <= headerBytesMax && end <= file.size && !(isOpen && id === ids.track));
-        const codec = id === more.codec ? textAt(await file.read(at + start, length), 0, codecBytesMax) : "";
+        const name = id === ids.codec && await file.read(at + start, Math.min(length, codecBytesMax));
+        const codec = name ? textAt(name, 0, name.length) : "";
         yield { id, at, end, codec, isEntered, isInTrack: at < trackEnd };
         if (id === ids.track) trackEnd = end + length;
         at = end;
@@ -53,12 +52,11 @@ export async function cleanMatroska(video) {
     const file = new Blanked(video);
     let [hasTracks, hasMedia] = [false, false];
     for await (const { id, at, end, codec, isEntered, isInTrack } of elementsIn(file)) {
-        if (id === more.trackType) need(trackTypes.includes((await file.read(end - 1, 1))[0]));
-        // Each JPEG can have a camera's record, and the last two wrap any codec.
-        need(!/^V_(MJPEG|MS|QUICKTIME)/.test(codec));
+        if (id === ids.trackType) need(trackTypes.includes((await file.read(end - 1, 1))[0]));
+        if (id === ids.codec) need(knownCodecs.test(codec));
         hasTracks ||= isInTrack;
         hasMedia ||= id === ids.cluster;
-        const isKept = isInTrack ? ![more.trackName, more.checksum, more.room].includes(id) : kept.includes(id);
+        const isKept = isInTrack ? ![ids.trackName, ids.checksum, ids.room].includes(id) : kept.includes(id);
         if (isEntered || isKept) file.keep(at, end);
         else file.put(at, roomOf(end - at));
     }

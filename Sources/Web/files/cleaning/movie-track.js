@@ -3,8 +3,37 @@ import { need } from "./blanked.js";
 const pictures = ["vide", "pict", "auxv"];
 /** Positions, sensors, faces and time codes. */
 const records = ["meta", "camm", "data", "tmcd", "hint"];
-/** Each JPEG can have a camera's record. The others are encrypted. */
-const refusedCodings = ["jpeg", "mjpa", "mjpb", "encv", "enca"];
+/**
+ * H.263 to H.266, Dolby Vision, AV1, VP8, VP9 and ProRes. In other codings, such as JPEG and PNG, each frame can be a
+ * whole file with a camera's record.
+ */
+const pictureCodings = /^([sh]263|avc[13]|hvc1|hev1|vv[ci]1|dvh[1e]|dva[1v]|av01|vp0[89]|ap(c[hnso]|4[hx]))$/;
+const encryptedSound = "enca";
+const pictureFieldsBytes = 78;
+const mpeg4Visual = 0x20;
+
+/**
+ * The code `mp4v` stands for any coding of pictures. Its descriptors name the real one (ISO/IEC 14496-1).
+ *
+ * @param {import("./box.js").Box} entry
+ */
+function objectTypeOf(entry) {
+    const fields = entry.child("esds", pictureFieldsBytes).fields(4);
+    const enter = (/** @type {number} */ tag) => {
+        need(fields.number(1) === tag);
+        // The last byte of a length lacks the high bit.
+        while (fields.number(1) >= 0x80);
+    };
+    enter(3);
+    // These flags announce further fields, which no camera writes.
+    need((fields.skip(2).number(1) & 0xe0) === 0);
+    enter(4);
+    return fields.number(1);
+}
+
+/** @param {import("./box.js").Box} entry */
+const isKnownCoding = (entry) =>
+    (entry.type === "mp4v" ? objectTypeOf(entry) === mpeg4Visual : pictureCodings.test(entry.type));
 
 /** A track of an MP4 or QuickTime file. */
 export class MovieTrack {
@@ -25,8 +54,8 @@ export class MovieTrack {
 
     /** Not so with subtitles: a film needs them, but drones write their position there. */
     get isCleanable() {
-        return (this.hasPictures || this.isMetadata || this.hasSound)
-            && !this.entries.some(({ type }) => refusedCodings.includes(type));
+        if (this.hasPictures) return this.entries.length > 0 && this.entries.every(isKnownCoding);
+        return this.isMetadata || (this.hasSound && this.entries.every(({ type }) => type !== encryptedSound));
     }
 
     /** Takes the names of the maker and of the encoder out of the copy. */

@@ -6,6 +6,14 @@ import { bytesOf, holds, textAt, viewOf } from "./letters.js";
 
 const partsMax = 1024;
 const flacBlocks = { last: 0x80, infoBytes: 34 };
+const pieceBytes = 1 << 20;
+/** Of MP3, by their codes in a frame's header: in kbit/s for MPEG-1 and for later versions, and in Hz for MPEG-1. */
+const bitRates = {
+    first: [0, 32, 40, 48, 56, 64, 80, 96, 112, 128, 160, 192, 224, 256, 320],
+    later: [0, 8, 16, 24, 32, 40, 48, 56, 64, 80, 96, 112, 128, 144, 160],
+};
+const sampleRates = [44_100, 48_000, 32_000];
+const id3v1Bytes = 128;
 const waveChunks = ["fmt ", "fact", "data"];
 
 /**
@@ -28,11 +36,11 @@ async function tagBefore(file, end) {
     if (holds(ape, "APETAGEX")) return viewOf(ape).getUint32(12, true) + (ape[23] & 0x80 ? 32 : 0);
     if (holds(await last(10), "3DI\x04")) return id3Bytes(await last(10));
     need(!/LYRICS(200|END)/.test(textAt(await last(9), 0, 9)));
-    return holds(await last(128), "TAG") ? 128 : 0;
+    return holds(await last(id3v1Bytes), "TAG") ? id3v1Bytes : 0;
 }
 
 /**
- * MP3, AAC or FLAC, without the tags before and behind it.
+ * MP3, AAC or FLAC, without its tags.
  *
  * @param {Blob} sound
  */
@@ -47,11 +55,78 @@ export async function cleanStream(sound) {
         if (front + back === 0) break;
     }
     if (holds(await file.read(start, 4), "fLaC")) return cleanFlac(sound.slice(start, end));
-    // Some programs put more zeros behind a tag than it counts.
-    const head = await file.read(start, 4096);
-    const first = head.findIndex((byte) => byte > 0);
-    need(head[first] === 0xff && head[first + 1] >= 0xe0);
-    return [sound.slice(start + first, end)];
+    return framesOf(sound.slice(start, end));
+}
+
+/**
+ * The length of the frame of MP3 or AAC that begins so, or 0.
+ *
+ * @param {Uint8Array} head
+ */
+function frameBytes(head) {
+    if (head[0] !== 0xff) return 0;
+    if ((head[1] & 0xf6) === 0xf0) return ((head[3] & 3) << 11) | (head[4] << 3) | (head[5] >> 5);
+    if ((head[1] & 0xe6) !== 0xe2) return 0;
+    const divisor = [4, NaN, 2, 1][(head[1] >> 3) & 3];
+    const [samples, rates] = divisor === 1 ? [1152, bitRates.first] : [576, bitRates.later];
+    const length = Math.floor((125 * samples * rates[head[2] >> 4] * divisor) / sampleRates[(head[2] >> 2) & 3]);
+    return length ? length + ((head[2] >> 1) & 1) : 0;
+}
+
+/**
+ * The length of the tag or the zeros that begin so. Files that were joined have them between their frames.
+ *
+ * @param {Uint8Array} head
+ */
+function gapBytes(head) {
+    if (holds(head, "ID3")) return id3Bytes(head);
+    if (holds(head, "TAG")) return id3v1Bytes;
+    need(head[0] === 0);
+    const zeros = head.findIndex((byte) => byte > 0);
+    return zeros < 0 ? head.length : zeros;
+}
+
+/**
+ * The whole frames of an MP3 or AAC.
+ *
+ * @param {Blob} sound
+ */
+async function framesOf(sound) {
+    const file = new Reader(sound);
+    const runs = /** @type {{ start: number, end: number }[]} */ ([]);
+    for (let at = 0; at < file.size;) {
+        const head = await file.read(at, 256);
+        const length = frameBytes(head);
+        const [end, last] = [at + (length || gapBytes(head)), runs.at(-1)];
+        if (length && end <= file.size) {
+            if (last?.end === at) last.end = end;
+            else need(runs.push({ start: at, end }) <= partsMax);
+        }
+        at = end;
+    }
+    need(runs.length > 0);
+    return runs.map(({ start, end }) => sound.slice(start, end));
+}
+
+const flacChecksums = Uint16Array.from({ length: 256 }, (_, byte) => {
+    let crc = byte << 8;
+    for (let bit = 0; bit < 8; bit++) crc = (crc << 1) ^ (crc & 0x8000 ? 0x8005 : 0);
+    return crc;
+});
+
+/**
+ * A frame of FLAC states no length. But it ends with its checksum, so that of any number of whole frames is 0.
+ *
+ * @param {Reader} file
+ * @param {number} start
+ */
+async function hasOnlyFlacFrames(file, start) {
+    let crc = 0;
+    for (let at = start; at < file.size; at += pieceBytes) {
+        const piece = await file.read(at, pieceBytes);
+        for (let i = 0; i < piece.length; i++) crc = ((crc << 8) & 0xffff) ^ flacChecksums[(crc >> 8) ^ piece[i]];
+    }
+    return crc === 0;
 }
 
 /**
@@ -69,6 +144,7 @@ async function cleanFlac(sound) {
         at += 4 + (viewOf(head).getUint32(0) & 0xffffff);
         need(at < file.size && count < partsMax);
     }
+    need(await hasOnlyFlacFrames(file, at));
     return [bytesOf("fLaC"), Uint8Array.of(flacBlocks.last), sound.slice(5, 8 + flacBlocks.infoBytes), sound.slice(at)];
 }
 

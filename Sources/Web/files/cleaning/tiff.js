@@ -22,6 +22,7 @@ const coloursMax = 10;
 const valueBytes = [0, 1, 1, 2, 4, 8, 1, 1, 2, 4, 8, 4, 8];
 const entryBytes = 12;
 const pagesMax = 4096;
+/** The entries and their values, of all pages together. */
 const numbersMax = 1 << 20;
 
 /**
@@ -30,8 +31,9 @@ const numbersMax = 1 << 20;
  * @param {Blanked} file
  * @param {number} start
  * @param {boolean} isLittleEndian
+ * @param {(numbers: number) => void} spend
  */
-async function cleanPage(file, start, isLittleEndian) {
+async function cleanPage(file, start, isLittleEndian, spend) {
     const end = 2 + entryBytes * viewOf(await file.read(start, 2)).getUint16(0, isLittleEndian);
     const directory = await file.read(start, end + 4);
     const [view, copy] = [viewOf(directory), new Uint8Array(end + 4)];
@@ -39,16 +41,19 @@ async function cleanPage(file, start, isLittleEndian) {
     let kept = 0;
     for (let at = 2; at < end; at += entryBytes) {
         const [tag, width] = [view.getUint16(at, isLittleEndian), valueBytes[view.getUint16(at + 2, isLittleEndian)]];
+        spend(1);
         need(!refusedTags.includes(tag));
         if (!keptTags.includes(tag)) continue;
         const count = view.getUint32(at + 4, isLittleEndian);
-        need(width && count <= numbersMax);
+        const numberCount = width === 2 || width === 4 ? count : 0;
+        need(width);
+        spend(numberCount);
         copy.set(directory.subarray(at, at + entryBytes), 2 + entryBytes * kept++);
         const isInline = count * width <= 4;
         const place = isInline ? start + at + 8 : view.getUint32(at + 8, isLittleEndian);
         if (!isInline) file.keep(place, place + count * width);
-        const values = viewOf(await file.read(place, count * width));
-        numbers.set(tag, Array.from({ length: width === 2 || width === 4 ? count : 0 }, (_, i) =>
+        const values = viewOf(await file.read(place, numberCount * width));
+        numbers.set(tag, Array.from({ length: numberCount }, (_, i) =>
             (width === 2 ? values.getUint16(2 * i, isLittleEndian) : values.getUint32(4 * i, isLittleEndian))));
     }
     const [compression = 1] = numbers.get(tags.compression) ?? [];
@@ -70,11 +75,13 @@ export async function cleanTiff(picture) {
     const head = await file.read(0, 8);
     const isLittleEndian = holds(head, "II");
     const pages = /** @type {Set<number>} */ (new Set());
+    let spent = 0;
+    const spend = (/** @type {number} */ numbers) => need((spent += numbers) <= numbersMax);
     file.keep(0, 8);
     let next = viewOf(head).getUint32(4, isLittleEndian);
     do {
         need(!pages.has(next) && pages.add(next).size <= pagesMax);
-        next = await cleanPage(file, next, isLittleEndian);
+        next = await cleanPage(file, next, isLittleEndian, spend);
     } while (next > 0);
     return file.finish();
 }

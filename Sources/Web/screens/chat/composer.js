@@ -9,6 +9,7 @@ import { explain, reasonOf } from "../../wording/words.js";
 import { preview } from "../home/sentences.js";
 import { uploadsOf } from "../home/uploads.js";
 import { Tray } from "../media/tray.js";
+import { draftOf, joined } from "./draft.js";
 import { emojiPicker } from "./emoji.js";
 import { mentionPicker } from "./mentions.js";
 
@@ -54,6 +55,7 @@ export class Composer {
     #line = make("div", { class: "write" });
     #isRecording = false;
     #tray;
+    #draft;
     /** The files of the draft are in the tray. */
     #restored;
     #emoji = emojiPicker((emoji) => {
@@ -75,10 +77,18 @@ export class Composer {
     constructor(home, chat, editLast, onSend) {
         this.#home = home;
         this.#chat = chat;
-        this.#tray = new Tray(home.api, () => this.#filesChanged());
+        this.#tray = new Tray(home.api, () => {
+            this.#filesChanged();
+            // The button that had the focus is gone.
+            if (document.activeElement === document.body) this.focus();
+        });
+        this.#draft = draftOf(home, chat);
+        this.#draft.takeBack = (written, reason) => this.#takeBack(written, reason);
+        const { text, files, problem } = this.#draft.open();
+        if (problem) this.#refuse(problem);
         this.#onEditLast = editLast;
         this.#onSend = onSend;
-        this.#field.value = home.chats.get(chat)?.draft ?? "";
+        this.#field.value = text;
         this.#field.enterKeyHint = hasFinger() ? "enter" : "send";
         this.#field.addEventListener("input", () => this.#changed());
         this.#field.addEventListener("keydown", (event) => this.#press(event));
@@ -108,7 +118,7 @@ export class Composer {
         // The field keeps the focus, so the keyboard of a phone stays open.
         this.#send.addEventListener("mousedown", (event) => event.preventDefault());
         this.#draw();
-        this.#restored = home.draftFiles.of(chat).then((files) => {
+        this.#restored = files.then((files) => {
             this.#tray.add(files);
             this.#draw();
         }, (error) => this.#refuse(explain(error)));
@@ -136,12 +146,13 @@ export class Composer {
     /** @param {File[]} files */
     attach(files) {
         this.#tray.add(files);
+        this.#set(this.#above?.kind === "reply" ? this.#above : null);
         this.#filesChanged();
     }
 
     async #record() {
         if (this.#isRecording) return;
-        const { client, draftFiles } = this.#home;
+        const { client } = this.#home;
         this.#isRecording = true;
         this.#problem.hidden = true;
         try {
@@ -152,7 +163,7 @@ export class Composer {
             if (!hasFinger()) this.focus();
             if (!file) return;
             this.#tray.add([file]);
-            draftFiles.keep(this.#chat, this.#tray.files);
+            this.#draft.keepFiles(this.#tray.files);
             this.#draw();
             if (isToSend) await this.#submit();
         } catch (error) {
@@ -164,8 +175,8 @@ export class Composer {
 
     #filesChanged() {
         this.#problem.hidden = true;
-        this.#set(this.#above?.kind === "reply" ? this.#above : null);
-        void this.#restored.then(() => this.#home.draftFiles.keep(this.#chat, this.#tray.files));
+        this.#draw();
+        void this.#restored.then(() => this.#draft.keepFiles(this.#tray.files));
     }
 
     /** Keeps what is written when the conversation is left. */
@@ -229,8 +240,8 @@ export class Composer {
 
     async #keep() {
         this.#draftTimer = undefined;
-        if (isLong(this.#field.value)) return;
-        await this.#home.client.keep(this.#chat, { draft: this.#above?.kind === "edit" ? "" : this.#field.value });
+        const text = this.#above?.kind === "edit" ? this.#interrupted : this.#field.value;
+        if (!isLong(text)) await this.#draft.keepText(text);
     }
 
     /** @param {KeyboardEvent} event */
@@ -264,30 +275,38 @@ export class Composer {
         if (isEdit ? !text : this.#isEmpty) return;
         if (isLong(text)) return this.#refuse(reasonOf("BODY_TOO_LARGE"));
         if (!isEdit && this.#tray.obstacle) return this.#refuse(this.#tray.obstacle);
-        const above = this.#above;
         const draft = { to: this.#chat, body: { text }, about: this.#above?.entry.message };
-        const attached = isEdit ? [] : this.#tray.files;
+        const written = isEdit ? { text, files: [] } : { text, files: this.#tray.files, answered: this.#above?.entry };
         const taken = isEdit ? [] : this.#tray.take();
-        if (attached.length > 0) this.#home.draftFiles.keep(this.#chat, []);
         this.#field.value = isEdit ? this.#interrupted : "";
         clearTimeout(this.#draftTimer);
         this.#above = null;
         this.#emoji.close();
         this.#draw();
         if (!isEdit) this.#onSend();
+        if (written.files.length > 0) {
+            const send = async () => uploadsOf(this.#home).add(this.#chat, await taken, text, draft.about);
+            return this.#draft.hold(written, send);
+        }
         try {
-            if (isEdit) await this.#home.client.send({ ...draft, kind: "EDIT" });
-            else if (attached.length > 0) await uploadsOf(this.#home).add(this.#chat, await taken, text, draft.about);
-            else await this.#home.send(draft);
+            await (isEdit ? this.#home.client.send({ ...draft, kind: "EDIT" }) : this.#home.send(draft));
         } catch (error) {
-            this.#field.value = text + this.#field.value;
-            if (attached.length > 0) {
-                this.#above ??= above;
-                this.attach(attached);
-            }
-            this.#draw();
-            return this.#refuse(explain(error));
+            return this.#draft.giveBack(written, error, this.#field.value);
         }
         await this.#keep();
+    }
+
+    /** @param {import("./draft.js").Written} written @param {string} reason */
+    #takeBack({ text, files, answered }, reason) {
+        if (!this.element.isConnected) return false;
+        if (this.#above?.kind === "edit") this.#interrupted = joined(text, this.#interrupted);
+        else this.#field.value = joined(text, this.#field.value);
+        if (answered) this.#above ??= { kind: "reply", entry: answered };
+        this.#tray.add(files);
+        this.#filesChanged();
+        this.#refuse(reason);
+        this.focus();
+        void this.#keep();
+        return true;
     }
 }

@@ -6,11 +6,12 @@ import { size } from "../../wording/words.js";
 
 export { planSmaller } from "../../files/smaller-video.js";
 
-/** The offer to make an attached video smaller, and its progress. */
+/** The offer to make an attached video smaller, and its progress. A result with a flaw waits for the person's word. */
 export class Shrinker {
     #note = make("span", { class: "soft", role: "status" });
     #progress = make("progress", { "aria-label": t("Make smaller"), hidden: true });
     #button = button(t("Make smaller"), () => (this.#running ? this.stop() : this.#run()), "text-btn");
+    #flawed = make("div");
     #running = /** @type {AbortController | undefined} */ (undefined);
     #file;
     #plan;
@@ -19,14 +20,15 @@ export class Shrinker {
     /**
      * @param {File} file
      * @param {import("../../files/smaller-video.js").Plan} plan
-     * @param {(smaller: import("../../files/smaller-video.js").Smaller) => void} onDone
+     * @param {(smaller: File) => void} onDone
      */
     constructor(file, plan, onDone) {
         this.#file = file;
         this.#plan = plan;
         this.#onDone = onDone;
         this.element = make("div", { class: "shrinker" },
-            make("div", { class: "grow" }, fileLabel(file.name), this.#note, this.#progress), this.#button);
+            make("div", { class: "grow" }, fileLabel(file.name), this.#note, this.#progress, this.#flawed),
+            this.#button);
         this.#draw();
     }
 
@@ -41,6 +43,7 @@ export class Shrinker {
     }
 
     #draw() {
+        this.#flawed.replaceChildren();
         this.#progress.hidden = !this.#running;
         this.#button.textContent = this.#running ? t("Stop") : t("Make smaller");
         this.#note.textContent = this.#running ? t("This takes as long as the video. Stay in this chat.")
@@ -59,7 +62,18 @@ export class Shrinker {
         const smaller = await makeSmaller(this.#file, this.#plan, { signal, progress }).catch(() => undefined);
         if (signal.aborted) return;
         this.stop();
-        if (smaller) this.#onDone(smaller);
+        if (smaller) this.#offer(smaller);
         else this.#note.textContent = t("This browser could not make it smaller. The video is unchanged.");
+    }
+
+    /** @param {import("../../files/smaller-video.js").Smaller} smaller */
+    #offer({ file, isSilent, isJerky }) {
+        if (!isSilent && !isJerky) return this.#onDone(file);
+        this.#note.textContent = [
+            isSilent && t("The smaller video is silent."),
+            isJerky && t("The smaller video stutters, because this device was too slow."),
+            t("The original is still attached."),
+        ].filter(Boolean).join(" ");
+        this.#flawed.append(button(t("Use the smaller video"), () => this.#onDone(file), "text-btn"));
     }
 }

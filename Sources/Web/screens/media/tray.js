@@ -17,8 +17,6 @@ import { drawRecording } from "./sound.js";
  * @property {Promise<Prepared>} [ready]
  * @property {Prepared} [prepared]
  * @property {import("./shrinker.js").Shrinker} [shrinker]
- * @property {boolean} [isSilent] It was made smaller, and no sound came out of the original.
- * @property {boolean} [isJerky]
  */
 
 /** A browser that plays one of these says little about the readers' browsers. */
@@ -127,7 +125,7 @@ export class Tray {
         if (!plan || !this.#attached.has(item)) return;
         attached.shrinker = new Shrinker(attached.file, plan, (smaller) => {
             attached.shrinker?.element.remove();
-            this.#show(item, smaller);
+            this.#show(item, { file: smaller });
             this.#drawNotes();
             this.#onChange();
         });
@@ -179,8 +177,6 @@ export class Tray {
                 { name, size: size(bytes), limit: size(this.#bytesMax) }),
             (isUnplayable || rareCodecs.includes(codec)) && t("Some browsers cannot play {name}. Readers can save it.",
                 { name: codec ? `${name} (${codec})` : name }),
-            attached.isSilent && t("{name} is silent. If the original has sound, attach that again.", { name }),
-            attached.isJerky && t("{name} stutters, because this device was too slow.", { name }),
         ];
     }
 }
