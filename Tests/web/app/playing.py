@@ -53,3 +53,13 @@ def watch_and_jump(tab, seconds):
     tab.page.evaluate(f"void ({VIDEO}.currentTime = {seconds - 3})")
     tab.until(f"seen.seeked && {VIDEO}.currentTime > {seconds - 2}")
     return begun["bytes"], tab.page.evaluate("seen.seeked.bytes")
+
+
+def accept_smaller(tab, name):
+    """Waits for the end of "Make smaller". On a busy machine the result stutters, but it is never silent."""
+    tab.see(f".tray [alt='{name}'], .shrinker .grow button")
+    if tab.page.evaluate("!!document.querySelector('.shrinker')"):
+        print(f"{name} stutters", flush=True)
+        tab.see_no(".shrinker", "silent")
+        tab.click(".shrinker .grow button")
+    tab.see(f".tray [alt='{name}']")

@@ -8,7 +8,7 @@ from . import films, photos, playing
 from .films import padded
 from .photos import Image
 from .review import review
-from .world import HERE, PHONE, same
+from .world import HERE, PHONE, same, until
 
 SAMPLES = HERE / "samples"
 WARNING = ".composer [role=status]"
@@ -20,6 +20,13 @@ HEAR = """async (text) => {
     const isLoud = (sample) => Math.abs(sample) > 0.03;
     return [sound.duration, (samples.findLastIndex(isLoud) - samples.findIndex(isLoud)) / 8000];
 }"""
+STORED_DRAFT = """([user, chat]) => new Promise((resolve) => {
+    indexedDB.open(`roost ${user}`).onsuccess = ({ target: { result } }) => {
+        result.transaction("chats").objectStore("chats").get(chat).onsuccess =
+            ({ target }) => resolve([target.result.draft, target.result.draftFiles]);
+        result.close();
+    };
+})"""
 MIDDLE_PIXEL = f"""() => {{
     const context = new OffscreenCanvas(1, 1).getContext("2d");
     context.drawImage({playing.VIDEO}, 0, 0, 1, 1);
@@ -35,12 +42,6 @@ def send(sender, reader, path):
     sender.attach(path)
     sender.tell(reader, f"This was {path.name}")
     return photos.newest_file(reader)
-
-
-def accept_smaller(tab, name):
-    """On a busy machine the result stutters."""
-    tab.until(f"""(document.querySelectorAll(".shrinker .grow button").forEach((button) => button.click()),
-        !!document.querySelector(".tray [alt='{name}']"))""")
 
 
 def test_videos_sounds_and_rare_pictures_lose_their_position(world):
@@ -93,6 +94,10 @@ def test_a_draft_outlasts_the_question(world):
     mira, jonas = world.pair()
     jonas.tell(mira, "Show me")
 
+    def wait_for_draft(*draft):
+        names = [mira.name, jonas.name]
+        until(f"the stored draft {draft}", lambda: tuple(mira.page.evaluate(STORED_DRAFT, names)) == draft)
+
     def see_draft():
         mira.see(".tray", "hens.avi")
         same((mira.page.input_value("#write"), mira.find(".tray li").count()), ("Our hens", 1))
@@ -115,7 +120,7 @@ def test_a_draft_outlasts_the_question(world):
     mira.attach(AVI)
     mira.say("Our hens")
     mira.see("dialog", "hens.avi")
-    mira.see(".list", "Our hens")
+    wait_for_draft("Our hens", 1)
     mira.page.reload()
     see_draft()
 
@@ -137,6 +142,7 @@ def test_a_draft_outlasts_the_question(world):
     mira.say("Our hens")
     mira.click("dialog button", "Send the original")
     jonas.see(".msg", "Our hens")
+    wait_for_draft("", 0)
     mira.page.reload()
     mira.see(".msg", "Our hens")
     same((mira.page.input_value("#write"), mira.find(".tray li").count()), ("", 0))
@@ -209,9 +215,7 @@ def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     mira.see(".shrinker", "Now 115 MB")
     mira.push("Make smaller")
     mira.page.evaluate("isHidden = false, document.dispatchEvent(new Event('visibilitychange'))")
-    mira.until("!document.querySelector('.shrinker progress:not([hidden])')")
-    mira.see_no(".shrinker", "silent")
-    accept_smaller(mira, "upright.webm")
+    playing.accept_smaller(mira, "upright.webm")
     mira.say("")
     jonas.push("Play the video upright.webm")
     jonas.until(f"{playing.VIDEO}?.ended")
@@ -230,9 +234,7 @@ def test_a_soundless_video_gets_smaller_while_a_message_is_edited(world):
     mira.choose("Edit")
     mira.page.fill("#write", "Hello")
     mira.push("Make smaller")
-    mira.until("!document.querySelector('.shrinker progress:not([hidden])')")
-    mira.see_no(".shrinker", "silent")
-    accept_smaller(mira, "bars.webm")
+    playing.accept_smaller(mira, "bars.webm")
     same(mira.page.input_value("#write"), "Hello")
     mira.push("Save the change")
     jonas.see(".msg", "Hello")

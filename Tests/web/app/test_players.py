@@ -120,8 +120,7 @@ def test_each_engine_plays_a_video_that_another_has_made_smaller(world, people):
         content = base64.b64encode((HERE / "samples/upright.mp4").read_bytes()).decode()
         sender.page.evaluate(ATTACH_PADDED, [content, f"{sender.name}.mp4"])
         sender.click(".shrinker button")
-        sender.see(f".tray [alt='{sender.name}.webm']")
-        sender.see_no(".composer [role=status]", "silent")
+        playing.accept_smaller(sender, f"{sender.name}.webm")
         sender.say("")
         for viewer in people:
             viewer.click(f".tile[aria-label*='{sender.name}.webm']")
