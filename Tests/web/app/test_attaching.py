@@ -8,7 +8,7 @@ from . import films, photos, playing
 from .films import padded
 from .photos import Image
 from .review import review
-from .world import HERE, PHONE, same
+from .world import HERE, PHONE, same, until
 
 SAMPLES = HERE / "samples"
 WARNING = ".composer [role=status]"
@@ -20,6 +20,13 @@ HEAR = """async (text) => {
     const isLoud = (sample) => Math.abs(sample) > 0.03;
     return [sound.duration, (samples.findLastIndex(isLoud) - samples.findIndex(isLoud)) / 8000];
 }"""
+STORED_DRAFT = """([user, chat]) => new Promise((resolve) => {
+    indexedDB.open(`roost ${user}`).onsuccess = ({ target: { result } }) => {
+        result.transaction("chats").objectStore("chats").get(chat).onsuccess =
+            ({ target }) => resolve([target.result.draft, target.result.draftFiles]);
+        result.close();
+    };
+})"""
 MIDDLE_PIXEL = f"""() => {{
     const context = new OffscreenCanvas(1, 1).getContext("2d");
     context.drawImage({playing.VIDEO}, 0, 0, 1, 1);
@@ -81,6 +88,64 @@ def test_what_cannot_be_cleaned_leaves_only_by_choice(world):
     jonas.see(".file", "hens.avi")
     same(photos.newest_file(jonas), AVI["buffer"])
     same(jonas.find(".msg .file").count(), 1)
+
+
+def test_a_draft_outlasts_the_question(world):
+    mira, jonas = world.pair()
+    jonas.tell(mira, "Show me")
+
+    def wait_for_draft(*draft):
+        names = [mira.name, jonas.name]
+        until(f"the stored draft {draft}", lambda: tuple(mira.page.evaluate(STORED_DRAFT, names)) == draft)
+
+    def see_draft():
+        mira.see(".tray", "hens.avi")
+        same((mira.page.input_value("#write"), mira.find(".tray li").count()), ("Our hens", 1))
+
+    def send_and_leave():
+        """The file is read only when the chat is left."""
+        mira.page.evaluate("""() => {
+            const { arrayBuffer } = Blob.prototype;
+            const left = new Promise((done) => window.goOn = done);
+            Blob.prototype.arrayBuffer = function () {
+                return left.then(() => arrayBuffer.call(this));
+            };
+        }""")
+        mira.go("")
+        mira.open_chat(jonas.name)
+        mira.see(".tray li")
+        mira.say("Our hens")
+        mira.go("")
+
+    mira.attach(AVI)
+    mira.say("Our hens")
+    mira.see("dialog", "hens.avi")
+    wait_for_draft("Our hens", 1)
+    mira.page.reload()
+    see_draft()
+
+    send_and_leave()
+    mira.page.evaluate("goOn()")
+    with mira.glimpsing(".toast", "Nothing was sent"):
+        mira.push("Do not send")
+    mira.open_chat(jonas.name)
+    mira.see(".composer [role=alert]", "Nothing was sent")
+    see_draft()
+
+    send_and_leave()
+    mira.open_chat(jonas.name)
+    same((mira.page.input_value("#write"), mira.find(".tray li").count()), ("", 0))
+    mira.page.evaluate("goOn()")
+    mira.push("Do not send")
+    see_draft()
+
+    mira.say("Our hens")
+    mira.click("dialog button", "Send the original")
+    jonas.see(".msg", "Our hens")
+    wait_for_draft("", 0)
+    mira.page.reload()
+    mira.see(".msg", "Our hens")
+    same((mira.page.input_value("#write"), mira.find(".tray li").count()), ("", 0))
 
 
 def test_a_forwarded_file_does_not_pass_its_position_on(world):
@@ -150,8 +215,7 @@ def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     mira.see(".shrinker", "Now 115 MB")
     mira.push("Make smaller")
     mira.page.evaluate("isHidden = false, document.dispatchEvent(new Event('visibilitychange'))")
-    mira.see(".tray [alt='upright.webm']")
-    mira.see_no(WARNING, "silent")
+    playing.accept_smaller(mira, "upright.webm")
     mira.say("")
     jonas.push("Play the video upright.webm")
     jonas.until(f"{playing.VIDEO}?.ended")
@@ -162,26 +226,46 @@ def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     assert hear(jonas, photos.newest_file(jonas))[1] > 1.9, "sound is missing"
 
 
+def test_a_soundless_video_gets_smaller_while_a_message_is_edited(world):
+    mira, jonas = world.pair()
+    mira.tell(jonas, "Helo")
+    mira.attach(padded(world.folder, "bars.mp4", 5_000_000))
+    mira.see(".shrinker")
+    mira.choose("Edit")
+    mira.page.fill("#write", "Hello")
+    mira.push("Make smaller")
+    playing.accept_smaller(mira, "bars.webm")
+    same(mira.page.input_value("#write"), "Hello")
+    mira.push("Save the change")
+    jonas.see(".msg", "Hello")
+    mira.say("")
+    jonas.push("Play the video bars.webm")
+    jonas.until(f"{playing.VIDEO}?.ended && {playing.VIDEO}.videoWidth === 160")
+
+
 def test_a_recording_that_is_cut_off_silent_or_jerky_is_told(world):
     mira, _ = world.pair()
     films.write(world.folder / "noise.webm", 12_000_000)
     mira.attach(world.folder / "noise.webm")
-    mira.page.evaluate("""() => {
-        const { play } = HTMLMediaElement.prototype;
-        HTMLMediaElement.prototype.play = function () {
-            HTMLMediaElement.prototype.play = play;
-            this.addEventListener("playing", () => this.currentTime = this.duration, { once: true });
-            return this.play();
-        };
-    }""")
-    mira.push("Make smaller")
-    mira.see(".shrinker", "could not make it smaller")
+    for disturbance in "this.currentTime = this.duration", "this.pause()":
+        mira.page.evaluate(f"""() => {{
+            const {{ play }} = HTMLMediaElement.prototype;
+            HTMLMediaElement.prototype.play = function () {{
+                HTMLMediaElement.prototype.play = play;
+                this.addEventListener("playing", () => {disturbance}, {{ once: true }});
+                return this.play();
+            }};
+        }}""")
+        mira.push("Make smaller")
+        mira.see(".shrinker", "could not make it smaller")
     mira.push("Remove noise.webm")
     mira.attach(padded(world.folder, "upright.mp4", 5_000_000))
-    # As on a slow device whose browser lacks the codec of the sound.
+    # As with a decoder that shows one frame, in a browser that lacks the codec of the sound.
     mira.page.evaluate("""() => {
-        const repeat = setInterval;
-        window.setInterval = (act, ms) => repeat(act, Math.max(ms, 300));
+        HTMLVideoElement.prototype.requestVideoFrameCallback = function (shown) {
+            this.requestVideoFrameCallback = () => {};
+            setTimeout(shown);
+        };
         AudioContext.prototype.createMediaElementSource = function () {
             const silence = new ConstantSourceNode(this, { offset: 0 });
             silence.start();
@@ -189,8 +273,11 @@ def test_a_recording_that_is_cut_off_silent_or_jerky_is_told(world):
         };
     }""")
     mira.push("Make smaller")
-    mira.see(WARNING, "upright.webm is silent")
-    mira.see(WARNING, "upright.webm stutters")
+    mira.see(".shrinker", "is silent. The smaller video stutters")
+    mira.see(".tray [alt='upright.mp4']")
+    review(mira, "flawed-video")
+    mira.push("Use the smaller video")
+    mira.see(".tray [alt='upright.webm']")
 
 
 def test_the_gallery_zooms(world):
