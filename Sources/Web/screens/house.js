@@ -1,6 +1,7 @@
 import { toast } from "../elements/dialogs.js";
 import { fill, icon, instead, make, refill } from "../elements/make.js";
 import { button } from "../elements/parts.js";
+import { preferences } from "../history/local-store.js";
 import { number, t, tParts } from "../languages/text.js";
 import { go, goInstead, route } from "../wording/route.js";
 import { watchCalls } from "./calls/calls.js";
@@ -46,6 +47,13 @@ export class House extends Pane {
         // Without a worker nothing else keeps the panes for a time without the network.
         registration.then((current) => (current ? undefined : loadPanes())).catch(() => {});
         this.#arrange();
+        void this.#offerShared(route()[0]);
+    }
+
+    /** @param {string} [place] */
+    async #offerShared(place) {
+        if (place ? place !== "share" : !await preferences.get("shared")) return;
+        await (await import("./chat/shared-draft.js")).offerShared(this.home);
     }
 
     disconnectedCallback() {
@@ -93,10 +101,6 @@ export class House extends Pane {
         if (place === "join") {
             const { hash } = location;
             return void import("./details/group-invitation.js").then((links) => links.joinByLink(home, name, hash));
-        }
-        if (place === "share") {
-            goInstead("");
-            return void import("./chat/shared-draft.js").then(({ offerShared }) => offerShared(home));
         }
         const hasMain = ["chat", "request"].includes(place) || (place === "settings" && name !== "");
         const needed = [place, place === "settings" ? "page" : detail];

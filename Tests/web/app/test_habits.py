@@ -7,7 +7,7 @@ import zipfile
 from . import photos, years
 from .photos import Image
 from .review import review
-from .world import PHONE, nodes, same
+from .world import PHONE, nodes, same, until
 from .years import act
 
 PDF = {"name": "Gutter plan.pdf", "mimeType": "application/pdf", "buffer": b"%PDF gutters"}
@@ -31,6 +31,22 @@ Object.defineProperty(IDBRequest.prototype, "result", { get() {
     }
     return result;
 } });"""
+# A transfer into an empty history: its keys are fractions. `value` has the chat and the content of each message.
+TAKES_OVER = """const { Intake } = await import("/history/intake.js");
+const { savedOf } = await import("/history/transfer.js");
+const bytes = (i, length) => Uint8Array.from({ length }, (_, at) => i >> 8 * Math.min(at, 2));
+const intake = await Intake.open(home.client.database, { name: "test", source: "transfer" });
+await home.client.share(intake.add(value.map(({ chat, text = "", album }, i) => savedOf({
+    chat, author: chat, type: "text", atMs: 1e12 + i, message: btoa(`${i}`.padStart(16)), text, album,
+    file: text ? undefined : { id: bytes(i, 32), key: bytes(i, 32), size: 1, name: `${i}.mp4` },
+}))));
+await home.client.share(intake.end())"""
+COUNTS_GETS = """window.gets = 0;
+const { get: getOne } = IDBIndex.prototype;
+IDBIndex.prototype.get = function (key) {
+    if (this.name === "chat") gets++;
+    return getOne.call(this, key);
+};"""
 WAITING = "return await (await import('/history/local-store.js')).preferences.get('shared') ?? null"
 
 
@@ -57,6 +73,13 @@ def forward_to(tab, title):
 def open_grid(tab):
     tab.push("Photos and files")
     tab.see("dialog.grid")
+
+
+def let_disappear(tab, other):
+    tab.go(f"chat/{other.name}/details")
+    tab.page.select_option(".side select", label="1 hour")
+    other.see(".event", "disappear after 1 hour")
+    tab.open_chat(other.name)
 
 
 def end_lifetimes(tab):
@@ -164,6 +187,121 @@ def test_a_whole_album_is_saved_forwarded_and_deleted(world):
     same(mira.find(".tile").count(), 15)
 
 
+def test_closing_the_question_stops_a_forward(world):
+    mira, jonas = world.pair()
+    mira.attach(PDF)
+    mira.say("")
+    jonas.see(".file")
+    held, failed = [], []
+    jonas.page.route("**/v1/media", lambda route: held.append(route))
+    jonas.page.on("requestfailed", lambda request: failed.append(request.url))
+    jonas.choose("Forward")
+    jonas.click(".targets .row", mira.name)
+    jonas.push("Forward")
+    until("the upload", lambda: jonas.page.evaluate("true") and held)
+    jonas.press("Escape")
+    until("its end", lambda: jonas.page.evaluate("true") and held[0].request.url in failed)
+    jonas.page.unroute_all(behavior="ignoreErrors")
+
+    # Between two messages.
+    jonas.tell(mira, "One")
+    jonas.tell(mira, "Two")
+    select(jonas, "One")
+    act(jonas, """home.send = async (draft) => {
+        delete home.send;
+        await home.send(draft);
+        await new Promise((resolve) => (window.goOn = resolve));
+    }""")
+    jonas.push("Forward")
+    jonas.click(".targets .row", mira.name)
+    jonas.push("Forward")
+    mira.see(".msg:has(.forwarded)", "One")
+    jonas.press("Escape")
+    jonas.see(".toast", "A part was forwarded")
+    jonas.page.evaluate("goOn()")
+    jonas.push("Close")
+    jonas.tell(mira, "Last")
+    same((mira.texts(), mira.find(".file").count()), (["One", "Two", "One", "Last"], 1))
+
+
+def test_an_album_with_gaps_is_whole_and_its_menu_ends_with_a_part(world):
+    mira, jonas = world.pair()
+    mira.attach([picture(f"hen{number}.jpg") for number in range(4)])
+    mira.tell(jonas, "Our hens")
+    mira.tick("Our hens", "Read")
+
+    def delete(number):
+        mira.find(".tile").nth(number).click(button="right")
+        mira.click(".menu button", "Delete")
+        mira.push("For everyone")
+
+    jonas.open_menu()
+    jonas.see(".menu")
+    delete(2)
+    jonas.see(".bubble.gone")
+    jonas.see_no(".menu")
+    jonas.choose("Select the album")
+    jonas.see(".choosing", "4 selected")
+    jonas.push("Close")
+    mira.choose("Delete")
+    mira.push("For everyone")
+    jonas.until("document.querySelectorAll('.bubble.gone').length === 5")
+
+
+def test_the_menu_and_the_composer_let_go_of_a_deleted_message(world):
+    mira, jonas = world.pair()
+    mira.tell(jonas, "Secret")
+    jonas.choose("Reply")
+    jonas.page.fill("#write", "Really?")
+    jonas.open_menu()
+    jonas.see(".menu", "Secret")
+    mira.choose("Delete")
+    mira.push("For everyone")
+    jonas.see(".bubble.gone")
+    assert "Secret" not in jonas.page.text_content(".room")
+    same((jonas.find(".menu, .above").count(), jonas.page.input_value("#write")), (0, "Really?"))
+
+
+def test_a_deed_that_fails_says_so(world):
+    mira, jonas = world.pair()
+    for text in "One", "Two":
+        mira.tell(jonas, text)
+    act(mira, """navigator.clipboard.writeText = () => Promise.reject(new DOMException("", "NotAllowedError"));
+        home.client.remove = () => Promise.reject(new DOMException("", "QuotaExceededError"))""")
+    select(mira, "One")
+    mira.push("Copy text")
+    mira.see("dialog [role=alert]", "does not let Roost copy")
+    mira.press("Escape")
+    mira.push("Delete")
+    mira.push("For me")
+    mira.see("dialog [role=alert]", "full")
+    mira.see(".choosing", "2 selected")
+
+
+def test_one_disappearing_photo_and_its_caption_can_be_passed_on(world):
+    mira, jonas = world.pair(script=OTHER_APPS)
+    mira.tell(jonas, "Hello")
+    let_disappear(mira, jonas)
+    jonas.attach(PDF)
+    jonas.say("")
+    mira.see(".file")
+    with mira.page.expect_download() as saved:
+        mira.choose("Save")
+    same((saved.value.suggested_filename, saved.value.path().read_bytes()), (PDF["name"], PDF["buffer"]))
+
+    def offered(caption, count):
+        jonas.attach([picture(f"hen{number}.jpg") for number in range(count)])
+        jonas.tell(mira, caption)
+        mira.open_menu()
+        mira.see(".menu", caption)
+        items = mira.find(".menu button").all_text_contents()
+        mira.press("Escape")
+        return [item for item in items if item in ("Forward", "Copy text", "Save", "Share")]
+
+    same(offered("One hen", 1), ["Forward", "Copy text", "Save"])
+    same(offered("Two hens", 2), ["Copy text"])
+
+
 def test_search_in_one_chat(world):
     mira, jonas = world.pair(**PHONE)
     mira.make_group("Blue notes")
@@ -248,12 +386,33 @@ def test_the_grid_and_the_gallery_read_no_messages_between_the_photos(world):
     assert mira.page.evaluate("reads") < 200
 
 
+def test_the_gallery_reads_little_of_a_transferred_history(world):
+    mira = world.person("mira", script=COUNTS_READS + COUNTS_GETS)
+    years.load_on_demand(mira)
+    act(mira, TAKES_OVER, [
+        {"chat": "ducks"}, *[{"chat": "hens"}] * 400, {"chat": "hens", "album": "ab" * 8},
+        {"chat": "hens", "album": "ab" * 8, "text": "Wilma"}])
+    years.rest(mira, "index")
+    mira.open_chat("hens")
+    assert float(mira.see(".msg").get_attribute("data-key")) % 1 > 0
+    open_grid(mira)
+    mira.see(".grid .tile")
+    mira.page.evaluate("reads = 0")
+    mira.find(".grid .tile").first.click()
+    mira.see(".viewer:has([aria-label='401.mp4']):has(.earlier[aria-disabled=false])", "Wilma")
+    assert mira.page.evaluate("reads") < 200
+
+    mira.open_chat("ducks")
+    mira.page.evaluate("gets = 0")
+    open_grid(mira)
+    mira.see(".grid .tile")
+    same(mira.page.evaluate("gets"), 1)
+
+
 def test_disappearing_messages_end_in_every_view(world):
     mira, jonas = world.pair(script=OTHER_APPS)
     mira.tell(jonas, "Stays")
-    mira.go(f"chat/{jonas.name}/details")
-    mira.page.select_option(".side select", label="1 hour")
-    jonas.see(".event", "disappear after 1 hour")
+    let_disappear(mira, jonas)
 
     def receive(file=None):
         mira.open_chat(jonas.name)
@@ -381,10 +540,11 @@ def test_what_is_shared_to_roost_becomes_a_draft(world):
     hen = photos.take(world.folder, "hen.jpg")
     review(mira, "share-to", lambda tab: (
         share_to(tab, [hen], title="hen.jpg", text="<b>Wilma</b>", url="https://hens.example/"), tab.see(".targets")))
-    same(act(mira, WAITING), None)
+    mira.page.reload()
     mira.click(".targets .row", jonas.name)
     mira.push("Add to the draft")
     mira.see(".composer", "Without location")
+    same(act(mira, WAITING), None)
     same(mira.page.input_value("#write"), "<b>Wilma</b>\nhttps://hens.example/")
 
     share_to(mira, text="Second thought")
@@ -400,6 +560,38 @@ def test_what_is_shared_to_roost_becomes_a_draft(world):
 
     share_to(mira)
     mira.see("dialog", "Nothing has arrived")
+
+
+def test_a_share_has_limits_and_waits_for_an_answer(world):
+    mira = world.person("mira", has_worker=True)
+    mira.make_group("Notes")
+    mira.wait_for_worker()
+    long = "Egg " * 12_000 + "end"
+    share_to(mira, text=long)
+    mira.see(".targets")
+    mira.page.evaluate("""async () => {
+        const body = new FormData();
+        body.append("files", new File(Array(251).fill(new Blob([new Uint8Array(1e6)])), "large.mp4"));
+        await fetch("/share", { method: "POST", body });
+    }""")
+    for files, reason in ([], "Nothing has arrived"), ([PDF] * 101, "up to 100 files and 250 MB"):
+        share_to(mira, files)
+        mira.see("dialog", reason)
+    mira.press("Escape")
+    mira.see("dialog", "Egg Egg")
+    mira.click(".targets .row", "Notes")
+    mira.push("Add to the draft")
+    mira.see(".tray", "Pasted text.txt")
+    mira.click(".composer .main")
+    mira.see(".msg[data-key] .file")
+    with mira.page.expect_download() as saved:
+        mira.choose("Save")
+    same(saved.value.path().read_text(), long)
+
+    share_to(mira, text="Never mind")
+    mira.see("dialog", "Never mind")
+    mira.press("Escape")
+    until("no share waits", lambda: act(mira, WAITING) is None)
 
 
 def test_what_is_shared_ends_with_the_login(world):

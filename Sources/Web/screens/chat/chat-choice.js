@@ -18,7 +18,7 @@ import { untilClosed } from "./ended.js";
  * @param {string} question.deed
  * @param {boolean} [question.isSingle]
  * @param {AbortSignal} [question.signal] Closes the dialog.
- * @param {(chat: string) => Promise<unknown>} question.take After a failure, the person can try again.
+ * @param {(chat: string, closed: AbortSignal) => Promise<unknown>} question.take It can be tried again after a failure.
  * @returns {Promise<boolean>}
  */
 export async function chooseChats(home, { title, about, deed, isSingle, signal, take }) {
@@ -34,11 +34,17 @@ export async function chooseChats(home, { title, about, deed, isSingle, signal, 
         }
     });
     let isTaken = false;
+    const closed = new AbortController();
+    // The dialog's own event comes a moment later.
+    signal?.addEventListener("abort", () => closed.abort());
     const save = async () => {
         const chosen = chats.filter(({ box }) => box.checked);
         if (chosen.length === 0) throw new Refusal("NO_CHAT_CHOSEN", "choose a chat");
         for (const { name, box } of chosen) {
-            await take(name);
+            await take(name, closed.signal).catch((error) => {
+                if (!closed.signal.aborted) throw error;
+            });
+            if (closed.signal.aborted) return;
             // A second attempt must not repeat this one.
             box.checked = false;
         }
@@ -52,5 +58,6 @@ export async function chooseChats(home, { title, about, deed, isSingle, signal, 
         ],
     });
     await untilClosed(/** @type {HTMLDialogElement} */ (filter.closest("dialog")), signal);
+    closed.abort();
     return isTaken;
 }

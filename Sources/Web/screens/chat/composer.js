@@ -1,5 +1,4 @@
 import { fill, icon, instead, make, tool } from "../../elements/make.js";
-import { utf8 } from "../../encryption/bytes.js";
 import { describe } from "../../files/description.js";
 import { isVisual } from "../../files/kinds.js";
 import { trimmed } from "../../history/markup.js";
@@ -10,6 +9,8 @@ import { preview } from "../home/sentences.js";
 import { uploadsOf } from "../home/uploads.js";
 import { Tray } from "../media/tray.js";
 import { emojiPicker } from "./emoji.js";
+import { endedIn } from "./ended.js";
+import { isLong, textFile } from "./long-text.js";
 import { mentionPicker } from "./mentions.js";
 
 /** @typedef {import("../../history/entry.js").Entry} Entry */
@@ -17,8 +18,6 @@ import { mentionPicker } from "./mentions.js";
 const draftPauseMs = 500;
 const composingKeyCode = 229;
 const editableForMs = 15 * 60_000;
-/** Less than the protocol's limit for a body. */
-const textBytesMax = 48_000;
 
 /** A finger types on the screen, where Enter must give a new line. */
 export const hasFinger = () => matchMedia("(pointer: coarse)").matches;
@@ -31,9 +30,6 @@ export const hasFinger = () => matchMedia("(pointer: coarse)").matches;
  */
 export const isEditable = ({ type, file, tick = 0, atMs, refused }, nowMs) =>
     type === "text" && !file && !refused && tick >= ticks.sent && nowMs - atMs < editableForMs;
-
-/** @param {string} text */
-const isLong = (text) => text.length > textBytesMax || utf8(JSON.stringify(text)).length > textBytesMax;
 
 /** The field in which a message is written, with the message that it answers or changes. */
 export class Composer {
@@ -90,8 +86,7 @@ export class Composer {
             const files = isPictured ? [] : [...(event.clipboardData?.files ?? [])];
             if (files.length === 0 && !isLong(text)) return;
             event.preventDefault();
-            const name = `${t("Pasted text")}.txt`;
-            this.attach(files.length > 0 ? files : [new File([text], name, { type: "text/plain" })]);
+            this.attach(files.length > 0 ? files : [textFile(text)]);
         });
         const choose = () => {
             this.attach([...(picker.files ?? [])]);
@@ -131,6 +126,15 @@ export class Composer {
         this.#field.value = entry.text;
         this.#set({ kind: "edit", entry });
         this.#field.setSelectionRange(entry.text.length, entry.text.length);
+    }
+
+    /** @param {import("../../history/store.js").Changed} changed */
+    take(changed) {
+        if (!this.#above || !endedIn(changed).has(this.#above.entry.key)) return;
+        if (this.#above.kind === "edit") this.#field.value = this.#interrupted;
+        this.#above = null;
+        this.#bar.replaceChildren();
+        this.#draw();
     }
 
     /** @param {File[]} files */

@@ -1,5 +1,8 @@
+import { openAlert } from "../../elements/alert.js";
 import { ask, copy, toast } from "../../elements/dialogs.js";
+import { albumOf } from "../../history/album.js";
 import { t, tCount } from "../../languages/text.js";
+import { explain } from "../../wording/words.js";
 import { canShare, saveFiles, share } from "../media/handing-out.js";
 import { whileThere } from "./ended.js";
 import { forward } from "./forward.js";
@@ -16,8 +19,13 @@ import { areStarred, star } from "./stars.js";
 /** Nodes take a deletion for 48 hours. */
 const deletableForMs = 48 * 3600_000;
 
+/** @param {Entry[]} entries */
+const isFileWithCaption = ([first, second, ...more]) =>
+    more.length === 0 && !!first.album && albumOf(first) === albumOf(second) && !first.file !== !second.file;
+
 /** @param {Entry[]} entries Among several, a message that disappears would get a lasting copy without a thought. */
-export const hidesDisappearing = (entries) => entries.length > 1 && entries.some(({ lifetimeS }) => lifetimeS);
+export const hidesDisappearing = (entries) =>
+    entries.length > 1 && entries.some(({ lifetimeS }) => lifetimeS) && !isFileWithCaption(entries);
 
 /**
  * @param {Home} home
@@ -29,7 +37,8 @@ export function deedsFor(home, entries, done) {
     /** @type {(symbol: string, label: string, fits: boolean, act: Act) => Deed} */
     const deed = (symbol, label, fits, act) => ({
         symbol, label, isPossible: fits && entries.length > 0,
-        act: async () => await whileThere(home, entries, act) && done?.(),
+        act: () => whileThere(home, entries, act)
+            .then((hasWorked) => hasWorked && done?.(), (error) => openAlert(label, explain(error))),
     });
     const areWhole = entries.every(({ type }) => type === "text");
     const texts = entries.filter(({ type, file }) => type === "text" && !file);
@@ -41,9 +50,9 @@ export function deedsFor(home, entries, done) {
     return {
         uses: [
             deed("forward", t("Forward"), mayCopy && areWhole, (signal) => forward(home, entries, signal)),
-            deed("copy", t("Copy text"), mayCopy && texts.length > 0, () => copy(text()).then(() => true)),
+            deed("copy", t("Copy text"), texts.length > 0 && !hidesDisappearing(texts), () => copyText(text())),
             deed("star", isStarred ? t("Remove the star") : t("Star"), areNamed, () => star(home, entries, !isStarred)),
-            deed("download", t("Save"), mayLeave && files.length > 0, (signal) => saveFiles(home, files, signal)),
+            deed("download", t("Save"), mayCopy && files.length > 0, (signal) => saveFiles(home, files, signal)),
             ...("share" in navigator ? [deed("share", t("Share"), mayLeave && areWhole && canShare(files),
                 (signal) => share(home, files, text(), signal))] : []),
         ],
@@ -51,6 +60,12 @@ export function deedsFor(home, entries, done) {
             () => remove(home, entries)),
     };
 }
+
+/** @param {string} text */
+const copyText = (text) => copy(text).then(() => true, () => {
+    openAlert(t("Copy text"), t("This browser does not let Roost copy. Mark the text, and copy it yourself."));
+    return false;
+});
 
 /** @param {Home} home @param {Entry[]} entries The words of several people get their names. */
 function textOf(home, entries) {

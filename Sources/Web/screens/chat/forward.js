@@ -1,5 +1,6 @@
 import { toast } from "../../elements/dialogs.js";
 import { uploadFile } from "../../files/upload.js";
+import { albumOf } from "../../history/album.js";
 import { t, tCount } from "../../languages/text.js";
 import { preview } from "../home/sentences.js";
 import { newAlbum } from "../media/albums.js";
@@ -24,14 +25,15 @@ export async function forward(home, entries, signal) {
         title: t("Forward to"), deed: t("Forward"), signal,
         about: entries.length === 1 ? preview(home, entries[0])
             : tCount(entries.length, "{count} message", "{count} messages"),
-        take(to) {
+        take(to, closed) {
             const own = copies.get(to) ?? new Copies(home, entries, to);
             copies.set(to, own);
-            return own.send(signal);
+            return own.send(closed);
         },
     });
     if (isDone) toast(t("Forwarded"));
     else if (signal.aborted) toast(t("A message has disappeared, or was deleted."));
+    else if ([...copies.values()].some(({ hasBegun }) => hasBegun)) toast(t("Stopped. A part was forwarded."));
     return isDone;
 }
 
@@ -52,20 +54,28 @@ class Copies {
         this.#to = to;
     }
 
+    get hasBegun() {
+        return this.#sent > 0;
+    }
+
     /** @param {AbortSignal} signal No message leaves before the server has all files, or after this has aborted. */
     async send(signal) {
+        const home = this.#home;
         for (const entry of this.#entries.slice(this.#drafts.length)) {
-            const draft = await draftOf(this.#home, entry, this.#to, (file) => loadToForward(this.#home, file));
-            this.#drafts.push({ ...draft, forwarded: true, album: this.#albumOf(entry) });
             signal.throwIfAborted();
+            const draft = await draftOf(home, entry, this.#to, (file) => loadToForward(home, file, signal), signal);
+            this.#drafts.push({ ...draft, forwarded: true, album: this.#newAlbumOf(entry) });
         }
-        for (; this.#sent < this.#drafts.length; this.#sent++) await this.#home.send(this.#drafts[this.#sent]);
+        for (; this.#sent < this.#drafts.length; this.#sent++) {
+            signal.throwIfAborted();
+            await home.send(this.#drafts[this.#sent]);
+        }
     }
 
     /** @param {Entry} entry */
-    #albumOf({ author, album }) {
-        const name = `${author} ${album}`;
-        if (album && !this.#albums.has(name)) this.#albums.set(name, newAlbum());
+    #newAlbumOf(entry) {
+        const name = albumOf(entry);
+        if (entry.album && !this.#albums.has(name)) this.#albums.set(name, newAlbum());
         return this.#albums.get(name);
     }
 }
@@ -77,10 +87,11 @@ class Copies {
  * @param {Entry} entry
  * @param {string} to
  * @param {(file: import("../../history/body.js").NamedFile) => Promise<Blob>} [load]
+ * @param {AbortSignal} [signal]
  * @returns {Promise<Draft>}
  */
-export async function draftOf(home, { text, file }, to, load = home.client.loadFile) {
+export async function draftOf(home, { text, file }, to, load = home.client.loadFile, signal) {
     const source = file && await load(file);
-    const copy = source && await uploadFile(home.api, source, { lifetimeS: home.chats.get(to)?.lifetimeS });
+    const copy = source && await uploadFile(home.api, source, { signal, lifetimeS: home.chats.get(to)?.lifetimeS });
     return { to, body: { text, file: copy && { ...file, ...copy } }, source };
 }

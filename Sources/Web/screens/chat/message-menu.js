@@ -1,7 +1,9 @@
+import { openAlert } from "../../elements/alert.js";
 import { openDialog, openForm, toast } from "../../elements/dialogs.js";
 import { addLayer } from "../../elements/layers.js";
 import { fill, icon, make, refill, tool } from "../../elements/make.js";
 import { field, person } from "../../elements/parts.js";
+import { readAlbum } from "../../history/album.js";
 import { readPoll, toggleVote } from "../../history/poll.js";
 import { ticks } from "../../history/ticks.js";
 import { t } from "../../languages/text.js";
@@ -11,6 +13,7 @@ import { preview } from "../home/sentences.js";
 import { answersTitle, showAnswers } from "./answers.js";
 import { isEditable } from "./composer.js";
 import { deedsFor } from "./deeds.js";
+import { endedIn } from "./ended.js";
 import { draftOf } from "./forward.js";
 import { isSent } from "./message.js";
 import { isPinned, pin } from "./pins.js";
@@ -31,6 +34,8 @@ export class MessageMenu {
      * @type {HTMLElement | undefined}
      */
     #message;
+    /** The entries on which its items act. */
+    #held = /** @type {Entry[]} */ ([]);
     element = make("div", { class: "menu", role: "menu", "aria-label": t("Message"), popover: "auto" });
     #home;
     #composer;
@@ -75,13 +80,19 @@ export class MessageMenu {
     }
 
     /** @param {HTMLElement} message */
-    open(message) {
+    async open(message) {
         const entry = this.#entryOf(message);
         if (!entry) return;
         this.#message?.removeAttribute("data-open");
         this.#message = message;
         message.dataset.open = "";
-        refill(this.element, this.#items(entry, this.#albumOf(message)));
+        const held = this.#held = [entry];
+        const album = entry.album ? await readAlbum(this.#home.client.database, entry) : [];
+        if (this.#held !== held || !this.#message?.isConnected) return;
+        held.push(...album);
+        // An earlier menu may have told of its closing meanwhile.
+        this.#message.dataset.open = "";
+        refill(this.element, this.#items(entry, album));
         const element = /** @type {any} */ (this.element);
         element.showPopover();
         addLayer(() => element.matches(":popover-open"), () => element.hidePopover());
@@ -100,15 +111,19 @@ export class MessageMenu {
         if (!same) /** @type {any} */ (this.element).hidePopover();
     }
 
-    /** @param {HTMLElement} message @returns {Entry[]} Empty if it stands alone. */
-    #albumOf(message) {
-        const parts = message.closest(".album")?.querySelectorAll(".msg[data-key]") ?? [];
-        return [...parts].flatMap((part) => this.#entryOf(/** @type {HTMLElement} */ (part)) ?? []);
+    /** @param {import("../../history/store.js").Changed} changed */
+    take(changed) {
+        const ended = endedIn(changed);
+        if (!this.#held.some(({ key, type }) => type === "text" && ended.has(key))) return;
+        this.#held = [];
+        this.#message?.removeAttribute("data-open");
+        if (this.element.matches(":popover-open")) /** @type {any} */ (this.element).hidePopover();
+        this.element.replaceChildren();
     }
 
     /** @param {Entry} entry @param {Entry[]} album A caption stands for all of it. */
     #items(entry, album) {
-        const isInAlbum = album.length > 0;
+        const isInAlbum = album.length > 1;
         const { uses, deletion } = deedsFor(this.#home, isInAlbum && !entry.file ? album : [entry]);
         const isOwn = entry.author === this.#home.user;
         const isText = entry.type === "text";
@@ -244,7 +259,7 @@ export class MessageMenu {
                 this.#part(loss ? t("Not delivered") : t("Waits for them"), readers, "",
                     ({ delivered }) => !delivered)));
         } catch (error) {
-            openDialog(t("Who has it"), make("p", { class: "hint no", role: "alert" }, explain(error)));
+            openAlert(t("Who has it"), explain(error));
         }
     }
 

@@ -213,6 +213,8 @@ export class Room extends Pane {
     #take(changed) {
         this.#choosing.take(changed);
         this.#pins.take(changed);
+        this.menu?.take(changed);
+        this.composer?.take(changed);
         const wasAtEnd = this.#isAtEnd;
         const quoted = [...this.#answered].filter(([id, entry]) =>
             changed.gone.includes(entry?.key ?? NaN) || changed.entries.some(({ message }) => message === id));

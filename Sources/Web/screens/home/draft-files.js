@@ -5,7 +5,7 @@ import { preferences } from "../../history/local-store.js";
 export class DraftFiles {
     /** What the database does not have yet, or has refused. */
     #unsaved = /** @type {Map<string, File[]>} */ (new Map());
-    #saving = Promise.resolve();
+    #saving = Promise.resolve(true);
     #home;
 
     /** @param {import("./home.js").Home} home */
@@ -19,11 +19,14 @@ export class DraftFiles {
         return this.#unsaved.get(chat) ?? Promise.all((await preferences.get(keyOf(chat)) ?? []).map(copyOf));
     }
 
-    /** @param {string} chat @param {File[]} files */
+    /** @param {string} chat @param {File[]} files @returns Whether they are stored. */
     keep(chat, files) {
         this.#unsaved.set(chat, files);
-        this.#saving = this.#saving.then(() => this.#save(chat, files))
-            .catch((error) => console.warn("Attached files are kept only until the page is closed.", error));
+        this.#saving = this.#saving.then(() => this.#save(chat, files)).then(() => true, (error) => {
+            console.warn("Attached files are kept only until the page is closed.", error);
+            return false;
+        });
+        return this.#saving;
     }
 
     /** @param {string} chat @param {File[]} files */

@@ -33,13 +33,16 @@ export async function askToExpose(names) {
  *
  * @param {import("../home/home.js").Home} home
  * @param {NamedFile} file
+ * @param {AbortSignal} signal
  * @returns {Promise<Blob>}
  */
-export async function loadToForward(home, file) {
+export async function loadToForward(home, file, signal) {
     const { mayHaveMetadata, withoutMetadata } = await import("../../files/metadata.js");
     const original = new File([await home.client.loadFile(file)], nameOf(file), { type: file.mediaType });
     const cleaned = await withoutMetadata(original);
-    if (!cleaned && !agreed.has(file) && await mayHaveMetadata(original)) await askToExpose([original.name]);
+    const isExposed = !cleaned && !agreed.has(file) && await mayHaveMetadata(original);
+    signal.throwIfAborted();
+    if (isExposed) await askToExpose([original.name]);
     agreed.add(file);
     return cleaned ?? original;
 }

@@ -88,8 +88,11 @@ export function checkPicture(blob) {
 
 /** @param {Home} home @param {NamedFile} file */
 export async function save(home, file) {
-    saveAs(nameOf(file), [await loadFile(home, file)], unknownType);
+    saveLoaded(file, await loadFile(home, file));
 }
+
+/** @param {NamedFile} file @param {Blob} content */
+export const saveLoaded = (file, content) => saveAs(nameOf(file), [content], unknownType);
 
 /** @param {string} name @param {BlobPart[]} parts @param {string} type */
 export function saveAs(name, parts, type) {

@@ -1,10 +1,11 @@
+import { openAlert } from "../../elements/alert.js";
 import { ask, openDialog } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { safeName } from "../../files/file-name.js";
-import { kindOf, safeType, unknownType } from "../../files/kinds.js";
+import { kindOf, safeType } from "../../files/kinds.js";
 import { Zip } from "../../files/zip.js";
 import { t, tCount } from "../../languages/text.js";
-import { explainFile, fileTitleOf, loadFile, nameOf, saveAs } from "./file-loading.js";
+import { explainFile, fileTitleOf, loadFile, nameOf, saveAs, saveLoaded } from "./file-loading.js";
 
 // Gives the files of messages to the device: to its downloads, or to another app. Each deed says whether it has worked.
 
@@ -21,9 +22,6 @@ const filesOf = (entries) => entries.flatMap(({ file }) => file ?? []);
 /** @param {NamedFile} file @param {Blob[]} content Browsers share only types that they know, such as that of a PDF. */
 const asFile = (file, ...content) =>
     new File(content, nameOf(file), { type: (kindOf(file) === "file" && file.mediaType) || safeType(file) });
-
-/** @param {string} title @param {string} reason */
-const tell = (title, reason) => void openDialog(title, make("p", { class: "hint no", role: "alert" }, reason));
 
 /**
  * All of the files, or undefined if one fails or the person stops it.
@@ -48,7 +46,7 @@ async function gather(home, entries, title, signal) {
         }
         return files;
     } catch (error) {
-        if (isWanted()) tell(title, `${nameOf(named[files.length])}: ${explainFile(error)}`);
+        if (isWanted()) openAlert(title, `${nameOf(named[files.length])}: ${explainFile(error)}`);
         return undefined;
     } finally {
         clearTimeout(timer);
@@ -67,13 +65,14 @@ export async function saveFiles(home, entries, signal) {
     const files = await gather(home, entries, t("Save"), signal);
     if (!files) return false;
     if (files.length === 1) {
-        saveAs(files[0].name, files, unknownType);
+        saveLoaded(filesOf(entries)[0], files[0]);
         return true;
     }
     const name = safeName(`${fileTitleOf(home, entries[0].chat)}.zip`);
     let zip = new Zip();
     for (const [i, file] of files.entries()) {
         await zip.add(`${`${i + 1}`.padStart(`${files.length}`.length, "0")} ${file.name}`, file, entries[i].atMs);
+        if (signal.aborted) return false;
         if (!zip.isFull && i < files.length - 1) continue;
         saveAs(name, zip.finish(), "application/zip");
         zip = new Zip();
@@ -104,7 +103,7 @@ export async function share(home, entries, text, signal) {
         await navigator.share({ ...(text && { text }), ...(files.length > 0 && { files }) });
         return true;
     } catch (/** @type {any} */ error) {
-        if (error?.name !== "AbortError") tell(t("Share"), t("This browser cannot share this. Save or copy it."));
+        if (error?.name !== "AbortError") openAlert(t("Share"), t("This browser cannot share this. Save or copy it."));
         return false;
     }
 }

@@ -1,15 +1,10 @@
 import { isVisual } from "../../files/kinds.js";
+import { albumOf, readAlbum } from "../../history/album.js";
 import { ChatFiles } from "../../history/chat-files.js";
 import { endedIn } from "../chat/ended.js";
 
 /** @typedef {import("../../history/entry.js").Entry} Entry */
 /** @typedef {import("../../history/chat-files.js").FileEntry} Visual */
-
-/** Other messages can stand between the parts of an album, but not so many. */
-const albumGapMax = 30;
-
-/** @param {Entry} entry */
-const albumOf = ({ author, album }) => `${author} ${album}`;
 
 /** The photos and videos of a chat around one of them. They are read from the history as far as they are needed. */
 export class Reel {
@@ -25,8 +20,8 @@ export class Reel {
     constructor(database, chat, key) {
         const files = new ChatFiles(database, chat);
         this.#database = database;
-        this.#older = files.pages(key + 1, "prev");
-        this.#newer = files.pages(key + 1, "next");
+        this.#older = files.pages(key, "prev");
+        this.#newer = files.pages(key, "next");
     }
 
     /** @param {Visual} entry */
@@ -36,8 +31,13 @@ export class Reel {
 
     /** @param {number} key Reads until there is a photo or a video with this key or a lower one. */
     reach(key) {
+        return this.#readOlder((oldest) => oldest > key);
+    }
+
+    /** @param {(oldest: number) => boolean} lacks Gets a key. Keys can be fractions, so none is "the one before". */
+    #readOlder(lacks) {
         return this.#inTurn(async () => {
-            while ((this.visuals.at(-1)?.key ?? Infinity) > key) {
+            while (lacks(this.visuals.at(-1)?.key ?? Infinity)) {
                 const { done, value } = await this.#older.next();
                 if (done) return;
                 this.visuals.push(...value.filter(({ file }) => isVisual(file)));
@@ -55,7 +55,7 @@ export class Reel {
                 this.visuals.unshift(...value.filter(({ file }) => isVisual(file)).reverse());
             }
         });
-        return this.reach(entry.key - 1);
+        return this.#readOlder((oldest) => oldest >= entry.key);
     }
 
     /** @param {() => Promise<void>} read */
@@ -68,17 +68,7 @@ export class Reel {
     async #readCaption(entry) {
         const album = albumOf(entry);
         if (!entry.album || this.#captions.has(album)) return;
-        // A file whose upload was repeated comes after its caption.
-        this.#captions.set(album, await this.#findCaption(entry, "next") ?? await this.#findCaption(entry, "prev"));
-    }
-
-    /** @param {Entry} from @param {"prev" | "next"} direction @returns {Promise<Entry | undefined>} */
-    async #findCaption(from, direction) {
-        const isLater = direction === "next";
-        const near = await this.#database.entries(from.chat, albumGapMax, from.key + Number(isLater), direction);
-        const parts = near.filter((each) => each.type === "text" && albumOf(each) === albumOf(from));
-        const farthest = parts.at(isLater ? -1 : 0);
-        return parts.find(({ file }) => !file) ?? (farthest && this.#findCaption(farthest, direction));
+        this.#captions.set(album, (await readAlbum(this.#database, entry)).find(({ file }) => !file));
     }
 
     /** @param {import("../../history/store.js").Changed} changed */
