@@ -47,13 +47,9 @@ export class House extends Pane {
         // Without a worker nothing else keeps the panes for a time without the network.
         registration.then((current) => (current ? undefined : loadPanes())).catch(() => {});
         this.#arrange();
-        void this.#offerShared(route()[0]);
-    }
-
-    /** @param {string} [place] */
-    async #offerShared(place) {
-        if (place ? place !== "share" : !await preferences.get("shared")) return;
-        await (await import("./chat/shared-draft.js")).offerShared(this.home);
+        const [place] = route();
+        void preferences.get("shared").then(async (shared) =>
+            (place ? place === "share" : shared) && (await import("./chat/shared-draft.js")).offerShared(this.home));
     }
 
     disconnectedCallback() {

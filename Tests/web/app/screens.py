@@ -139,8 +139,9 @@ def chats(world, mira, jonas, ada):
         mira.see(result)
         yield name, mira
     mira.wait_for_worker()
+    mira.go("")
     mira.page.evaluate("fetch('/share', { method: 'POST', body: new URLSearchParams({ text: 'Seed swap' }) })")
-    mira.go("share")
+    mira.page.reload()
     mira.see(".targets")
     yield "share-to", mira
     mira.press("Escape")

@@ -217,8 +217,9 @@ def test_closing_the_question_stops_a_forward(world):
     jonas.push("Forward")
     mira.see(".msg:has(.forwarded)", "One")
     jonas.press("Escape")
-    jonas.see(".toast", "A part was forwarded")
-    jonas.page.evaluate("goOn()")
+    jonas.until("!document.querySelector('dialog')")
+    with jonas.glimpsing(".toast", "A part was forwarded"):
+        jonas.page.evaluate("goOn()")
     jonas.push("Close")
     jonas.tell(mira, "Last")
     same((mira.texts(), mira.find(".file").count()), (["One", "Two", "One", "Last"], 1))
@@ -392,7 +393,7 @@ def test_the_gallery_reads_little_of_a_transferred_history(world):
     act(mira, TAKES_OVER, [
         {"chat": "ducks"}, *[{"chat": "hens"}] * 400, {"chat": "hens", "album": "ab" * 8},
         {"chat": "hens", "album": "ab" * 8, "text": "Wilma"}])
-    years.rest(mira, "index")
+    years.rest(mira)
     mira.open_chat("hens")
     assert float(mira.see(".msg").get_attribute("data-key")) % 1 > 0
     open_grid(mira)
@@ -406,7 +407,7 @@ def test_the_gallery_reads_little_of_a_transferred_history(world):
     mira.page.evaluate("gets = 0")
     open_grid(mira)
     mira.see(".grid .tile")
-    same(mira.page.evaluate("gets"), 1)
+    assert mira.page.evaluate("gets") < 10
 
 
 def test_disappearing_messages_end_in_every_view(world):

@@ -33,7 +33,9 @@ export async function forward(home, entries, signal) {
     });
     if (isDone) toast(t("Forwarded"));
     else if (signal.aborted) toast(t("A message has disappeared, or was deleted."));
-    else if ([...copies.values()].some(({ hasBegun }) => hasBegun)) toast(t("Stopped. A part was forwarded."));
+    else if ((await Promise.all([...copies.values()].map((own) => own.hasSentAny()))).includes(true)) {
+        toast(t("Stopped. A part was forwarded."));
+    }
     return isDone;
 }
 
@@ -41,6 +43,7 @@ export async function forward(home, entries, signal) {
 class Copies {
     #drafts = /** @type {Draft[]} */ ([]);
     #sent = 0;
+    #sending = Promise.resolve();
     /** Each album gets a new name. With the old one, it would join an earlier copy of itself. */
     #albums = /** @type {Map<string, string>} */ (new Map());
     #home;
@@ -54,7 +57,8 @@ class Copies {
         this.#to = to;
     }
 
-    get hasBegun() {
+    async hasSentAny() {
+        await this.#sending.catch(() => {});
         return this.#sent > 0;
     }
 
@@ -66,9 +70,10 @@ class Copies {
             const draft = await draftOf(home, entry, this.#to, (file) => loadToForward(home, file, signal), signal);
             this.#drafts.push({ ...draft, forwarded: true, album: this.#newAlbumOf(entry) });
         }
-        for (; this.#sent < this.#drafts.length; this.#sent++) {
+        for (const draft of this.#drafts.slice(this.#sent)) {
             signal.throwIfAborted();
-            await home.send(this.#drafts[this.#sent]);
+            this.#sending = home.send(draft).then(() => void this.#sent++);
+            await this.#sending;
         }
     }
 

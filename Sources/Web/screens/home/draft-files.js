@@ -5,7 +5,7 @@ import { preferences } from "../../history/local-store.js";
 export class DraftFiles {
     /** What the database does not have yet, or has refused. */
     #unsaved = /** @type {Map<string, File[]>} */ (new Map());
-    #saving = Promise.resolve(true);
+    #saving = /** @type {Promise<unknown>} */ (Promise.resolve());
     #home;
 
     /** @param {import("./home.js").Home} home */
@@ -19,13 +19,10 @@ export class DraftFiles {
         return this.#unsaved.get(chat) ?? Promise.all((await preferences.get(keyOf(chat)) ?? []).map(copyOf));
     }
 
-    /** @param {string} chat @param {File[]} files @returns Whether they are stored. */
+    /** @param {string} chat @param {File[]} files @returns Whether they are stored, and not only in this page. */
     keep(chat, files) {
         this.#unsaved.set(chat, files);
-        this.#saving = this.#saving.then(() => this.#save(chat, files)).then(() => true, (error) => {
-            console.warn("Attached files are kept only until the page is closed.", error);
-            return false;
-        });
+        this.#saving = this.#saving.then(() => this.#save(chat, files)).then(() => true, console.warn);
         return this.#saving;
     }
 
