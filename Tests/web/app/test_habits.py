@@ -425,7 +425,8 @@ def test_disappearing_messages_end_in_every_view(world):
     receive()
     select(mira, "Stays")
     mira.see(".choosing", "not passed on together")
-    same(mira.find(".choosing .tools :enabled").evaluate_all("(tools) => tools.map(({ id }) => id)"), ["all-trash"])
+    same(mira.find(".choosing .tools :enabled").evaluate_all("(tools) => tools.map(({ id }) => id)"),
+         ["all-star", "all-trash"])
     review(mira, "choosing-disappearing")
     end_lifetimes(mira)
     mira.see(".choosing", "1 selected")
