@@ -1,18 +1,21 @@
 """The chat keeps the files that it gets, gives them to others, and says what it would lose."""
 
+import base64
 import contextlib
 import os
 import re
 import sqlite3
+import subprocess
 
 import pytest
 
-from harness import nodes, people
+from harness import build, nodes, people
 from harness.http_client import request
 from harness.operating import finish
 from harness.waiting import PATIENCE, wait_for
 
 PASSWORD = "correct horse"
+SAMPLE = build.ROOT / "Tests/released/records/kept-files"
 
 
 class Family(contextlib.ExitStack):
@@ -150,6 +153,8 @@ def test_a_member_supplies_what_the_sender_has_lost(family, presence):
     bob.prints("Only admins can write")
     family.expire("alice", copy)
     plan.unlink()
+    plant(family, "bob", copy, "asked")
+    plant(family, "carol", copy, "given")
     bob.enter(f"/save {number_of(bob, 'plan')} {family.folder}")
     bob.prints("alice no longer has it. Other devices of this conversation are asked")
     if presence == "nobody":
@@ -164,10 +169,57 @@ def test_a_member_supplies_what_the_sender_has_lost(family, presence):
     assert "newer app" not in bob.output.read_text() + carol.output.read_text()
 
 
-def settings(family, device):
+def execute(family, device, sql, *values):
     [path] = (family.folder / device).glob("*/roost/*/roost.sqlite")
-    with contextlib.closing(sqlite3.connect(path, PATIENCE)) as database:
-        return " ".join(name for [name] in database.execute("SELECT name FROM setting"))
+    with contextlib.closing(sqlite3.connect(path, PATIENCE)) as database, database:
+        return database.execute(sql, values).fetchall()
+
+
+def settings(family, device):
+    return " ".join(name for [name] in execute(family, device, "SELECT name FROM setting"))
+
+
+def plant(family, device, copy, word=""):
+    """Stores the samples that begin with a word. They then name this copy."""
+    for line in SAMPLE.read_text().splitlines():
+        name, value = line.split("\t")
+        name = name.replace(base64.urlsafe_b64encode(bytes([1]) * 32).decode()[:-1], copy.name)
+        name = name.replace("01" * 32, base64.urlsafe_b64decode(copy.name + "=").hex().upper())
+        if name.startswith(word):
+            execute(family, device, "INSERT OR REPLACE INTO setting VALUES (?, ?)", name, value.encode())
+
+
+def test_stored_settings_open(family):
+    alice = family.join("alice")
+    family.join("bob", "/to alice", f"/send {family.file('taken')}", f"/send {family.file('freed')}")
+    copies = family.keeps("alice", 2)
+    leave(alice)
+    family.run("alice", "recovery", "new")
+    for copy in copies:
+        copy.unlink()
+    execute(family, "alice", "UPDATE message SET time = 1")
+    plant(family, "alice", copies[0])
+    alice = family.chat("alice", "/storage", registers=False)
+    alice.prints("Your backup lacks 1 file")
+    alice.prints("0 files, 0 B of 8.0 KiB\n* files that are neither here nor on the servers: 1")
+    alice.prints("* all your chats have arrived. Messages: 3 of 3. Files: 1 of 1. Left out, because they were deleted")
+    alice.prints("* not all your chats have arrived. Messages: 1 of 3.")
+    wait_for("the end of the chores", lambda: not re.search("supply |adminDeletion", settings(family, "alice")))
+    assert "files without a copy" not in alice.output.read_text()
+
+
+def test_an_erasure_ends_a_file_that_was_supplied(family):
+    bob, phone = family.join("bob"), family.join("alice")
+    tablet = family.link("alice-tablet", phone, "/storage 0")
+    tablet.prints("copies on this device")
+    bob.enter("/to alice", f"/send {family.file('plan')}")
+    [copy] = family.keeps("alice", 1)
+    family.expire("bob", copy)
+    tablet.enter("/storage 1M")
+    family.keeps("alice-tablet", 1)
+    assert nodes.copies([family.node], copy.name)
+    phone.enter("/to bob", "/erase")
+    wait_for("the end of the file", lambda: not nodes.copies([family.node], copy.name))
 
 
 def test_own_devices_supply_each_other_and_answer_for_the_sending_one(family):
@@ -210,6 +262,67 @@ def test_a_history_goes_on_to_a_device_that_was_closed_and_is_full(family):
     assert family.save(new, "plan") == plan.read_bytes()
 
 
+def test_a_transfer_brings_freed_files_and_waits_for_a_program_that_keeps_them(family):
+    bob, old = family.join("bob"), family.join("alice")
+    new = family.link("alice-new", old)
+    bob.enter("/to alice", f"/send {family.file('plan')}")
+    family.keeps("alice", 1)
+    family.keeps("alice-new", 1)
+    new.enter("/to bob", "/free")
+    family.keeps("alice-new", 0)
+    leave(new)
+    old.enter(find(old, r"(/copy-chats \d+)\n"))
+    variables = {**os.environ, "XDG_STATE_HOME": str(family.folder / "alice-new/alice")}
+    with subprocess.Popen([family.roost, "listen", "--user", "alice"], env=variables) as listener:
+        try:
+            wait_for("the messages", lambda: "taken " in settings(family, "alice-new"))
+            bob.enter("Later")
+            sql = "SELECT 1 FROM message WHERE text = ?"
+            wait_for("a later step", lambda: execute(family, "alice-new", sql, b"Later"))
+        finally:
+            listener.terminate()
+    family.chat("alice-new", registers=False)
+    old.prints("* all your chats have arrived. Messages: 1 of 1. Files: 1 of 1.")
+    assert len(family.copies("alice-new")) == 1
+
+
+@pytest.mark.parametrize("stops", ["giver", "taker"])
+def test_either_side_gives_a_transfer_up_and_the_other_is_told(family, stops):
+    old = family.join("alice", "/to alice", f"/send {family.file('plan')}")
+    family.keeps("alice", 1)
+    new = family.link("alice-new", old, "/storage 0")
+    new.prints("copies on this device")
+    old.enter(find(old, r"(/copy-chats \d+)\n"))
+    old.prints("the other device is full")
+    first, second = (old, new) if stops == "giver" else (new, old)
+    first.enter("/copy-chats off")
+    second.prints("* not all your chats have arrived. Messages: 1 of 1. Files: 0 of 1.")
+
+
+def test_a_transfer_ends_when_its_giver_is_removed(family):
+    old = family.join("alice", "/to alice", f"/send {family.file('plan')}")
+    copies = family.keeps("alice", 1)
+    new = family.link("alice-new", old)
+    family.expire("alice", *copies)
+    copies[0].write_bytes(b"damaged")
+    old.enter(find(old, r"(/copy-chats \d+)\n"))
+    giver = find(new, r"on their way from device (\d+)")
+    wait_for("the wish", lambda: "expired " in settings(family, "alice-new"))
+    new.enter(f"/remove-device {giver}", PASSWORD)
+    new.prints("* not all your chats have arrived. Messages: 1 of 1. Files: 0 of 1.")
+
+
+def test_a_transfer_begins_again_when_a_part_has_expired(family):
+    old = family.join("alice", "/to alice", "Early")
+    leave(family.link("alice-new", old))
+    old.enter(find(old, r"(/copy-chats \d+)\n"))
+    sql = "SELECT CAST(json AS TEXT) ->> '$.list.parts[0].id' FROM setting WHERE name LIKE 'handoverJob %'"
+    part = wait_for("a part", lambda: next((name for [name] in execute(family, "alice", sql)), None))
+    family.expire("alice", family.folder / part)
+    family.chat("alice-new", registers=False)
+    old.prints("* all your chats have arrived. Messages: 1 of 1.")
+
+
 def test_a_logout_names_the_history_that_has_not_arrived(family):
     old = family.join("alice", "/to alice", "Early")
     leave(family.link("alice-new", old))
@@ -247,6 +360,25 @@ def test_a_backup_takes_expired_files_from_their_copies_and_says_what_it_lacks(f
 
     assert "not in the backup: 1." in family.run("bob-new", "recovery", "use", typed=made.splitlines()[0])
     assert family.save(family.chat("bob-new", "/to alice", "/history", registers=False), "old") == old.read_bytes()
+
+
+@pytest.mark.parametrize("limit", ["--media-file-mib", "--media-mib-per-day"])
+def test_a_refused_file_does_not_keep_older_ones_out_of_the_backup(family, limit):
+    bob = family.join("bob")
+    family.join("alice", "/to bob", f"/send {family.file('old')}")
+    [small] = family.keeps("bob", 1)
+    family.join("carol", "/to bob", f"/send {family.file('large', 2_500_000)}")
+    [large] = set(family.keeps("bob", 2)) - {small}
+    family.expire("alice", small)
+    family.expire("carol", large)
+    leave(bob)
+    family.node.kill()
+    family.node.command += [limit, "2"]
+    family.node.start()
+    family.node.wait_until_ready()
+    assert "Your backup lacks 1 file" in family.run("bob", "recovery", "new")
+    [[saved]] = execute(family, "bob", "SELECT CAST(json AS TEXT) ->> 'attachments' FROM setting WHERE name = 'backup'")
+    assert small.name in saved and (large.name in saved) == (limit == "--media-file-mib")
 
 
 def test_an_export_has_the_files_and_names_the_missing_ones(family):

@@ -34,13 +34,13 @@ def received(device, count):
     return {path.name: path.read_bytes() for path in (device.folder / "inbox").iterdir()}
 
 
-def in_terminal(device, mode, *words, code=0):
+def in_terminal(device, mode, *words):
     keyboard, terminal = pty.openpty()
     with open(keyboard, "rb"), open(terminal, "wb"):
         line = f"{shlex.join(map(str, [build.ROOST, *words]))}; exit $?"
         process = subprocess.Popen(
             [sys.executable, "-c", SHELL, mode, line], env=device.environment, stderr=terminal, start_new_session=True)
-        assert process.wait() == code
+        assert process.wait() == 0
         return os.read(keyboard, 4096).decode()
 
 
@@ -68,8 +68,8 @@ def test_a_script_sends_the_same_bytes_and_is_warned(pair, tmp_path):
     assert sorted(received(bob, 4).values()) == sorted([GIF, GIF, PDF, b"".join(PICTURE)])
 
 
-def test_a_typed_command_sends_no_position(pair, tmp_path):
+def test_a_typed_command_sends_the_same_bytes_too(pair, tmp_path):
     alice, bob = pair
-    assert "--keep-metadata" in in_terminal(alice, "-mc", "send", "bob", "--file", tmp_path / "place.pdf", code=1)
+    assert "--keep-metadata" in in_terminal(alice, "-mc", "send", "bob", "--file", tmp_path / "place.pdf")
     in_terminal(alice, "-mc", "send", "bob", "--file", tmp_path / "place.gif")
-    assert received(bob, 1) == {"place.gif": b"".join(PICTURE)}
+    assert received(bob, 2) == {"place.gif": GIF, "place.pdf": PDF}

@@ -14,7 +14,8 @@ enum FileNotes {
         case _ where place.to.text != step.history.user: break
         case .transfer(let id, let head):
             try HistoryIntake.take(id, head: head, from: place.key.device, of: client, in: step)
-        case .transferReport(let report): try HistoryHandover.take(report, from: place.key.device, in: step.history)
+        case .transferStopped(let id): try HistoryIntake.stop(id, from: place.key.device, in: step.history)
+        case .transferReport(let report): try HistoryHandover.take(report, from: place.key.device, of: client, in: step)
         case .fileRequest(let id): try answer(id, by: place.from, of: client, in: step)
         case .fileAnswer(let id, let isThere):
             try client.exchangeFiles(in: step) { $0.answered(id, by: place.from.text, isThere: isThere) }

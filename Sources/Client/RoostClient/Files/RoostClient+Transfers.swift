@@ -11,8 +11,7 @@ extension RoostClient {
         FileSenders.watch(for: self)
         FileKeeper.scan(self)
         FileSupplier.wake(self)
-        HistoryIntake.wake(self)
-        HistoryHandover.wake(self)
+        HistoryTransfer.wake(self)
     }
 
     func filesStopped() {

@@ -30,7 +30,9 @@ extension History {
             return try receive(change: content, of: target, arrival)
         case .erasure(let limit):
             guard Address(arrival.conversation)?.isGroup == false else { return }
-            try erase(arrival.conversation, upTo: min(arrival.time, Int64(remote: limit ?? UInt64.max)))
+            let end: Int64 = min(arrival.time, Int64(remote: limit ?? UInt64.max))
+            if arrival.author == user { try TransferredRecords(self).noteErasure(of: arrival.conversation, upTo: end) }
+            try erase(arrival.conversation, upTo: end)
         case .lifetime(let seconds): try setLifetime(seconds, in: arrival.conversation, changedAt: arrival.time)
         case .text where hash.isOfUnencrypted: break
         case .secondTurn(let turn): return try EarlierMessages(self).receive(turn, arrival)

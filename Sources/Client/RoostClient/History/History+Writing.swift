@@ -67,6 +67,7 @@ extension History {
         let times: [Int64] = try numbers("SELECT max(time) FROM message WHERE conversation = ?", [conversation])
         // The minute allows for the error of `nodeTime`.
         let limit: Int64 = max(try nodeTime, times.first ?? 0) + 60_000
+        try TransferredRecords(self).noteErasure(of: conversation, upTo: try nodeTime)
         try write(.erasure(upToMs: UInt64(clamping: limit)), to: conversation)
         try releaseFiles(of: ids)
         try removeLocally(ids, from: conversation, withdraw: withdraw)

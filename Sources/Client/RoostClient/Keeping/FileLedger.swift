@@ -23,13 +23,14 @@ struct FileLedger {
 
     func setBudget(_ bytes: Int) throws { try history.setValue(bytes, named: FileLedger.budgetName) }
 
-    /// The oldest first. Messages that disappear, are folded or were freed do not count.
+    /// The oldest first. Messages that disappear do not count, and folded or freed ones only after a transfer.
     func entries(of file: FileID? = nil) throws -> [Entry] {
         let sql: String = """
             SELECT id, conversation, fileID FROM message INDEXED BY messageByFile
-            WHERE fileID \(file == nil ? "IS NOT NULL AND ? IS NULL" : "= ?") AND lifetime = 0 AND note IS NOT ?
-            AND time > coalesce(
-                (SELECT CAST(CAST(json AS TEXT) AS INTEGER) FROM setting WHERE name = 'freed ' || conversation), -1)
+            WHERE fileID \(file == nil ? "IS NOT NULL AND ? IS NULL" : "= ?") AND lifetime = 0 AND (
+                note IS NOT ? AND time > coalesce(
+                    (SELECT CAST(CAST(json AS TEXT) AS INTEGER) FROM setting WHERE name = 'freed ' || conversation), -1)
+                OR EXISTS (SELECT 1 FROM setting WHERE name = 'taken ' || hex(fileID)))
             ORDER BY id
             """
         let id: Data? = file.map { Data($0.bytes) }
@@ -49,7 +50,22 @@ struct FileLedger {
         let sql: String = "SELECT max(time) FROM message WHERE conversation = ? AND fileID IS NOT NULL"
         guard let time = try history.numbers(sql, [conversation]).first else { return }
         try history.setValue(time, named: "freed \(conversation)")
+        let names: String = "SELECT 'taken ' || hex(fileID) FROM message WHERE conversation = ? AND fileID IS NOT NULL"
+        try history.run("DELETE FROM setting WHERE name IN (\(names))", [conversation])
     }
+
+    /// Another own device hands this file over, and may then give up its copy.
+    func take(_ id: FileID) throws {
+        try setExpired(id, false)
+        guard try entries(of: id).isEmpty, try !history.messages(withFile: id).isEmpty else { return }
+        let values: StatementArguments = [Data(id.bytes), try History.json(true)]
+        try history.run("INSERT OR IGNORE INTO setting VALUES ('taken ' || hex(?), ?)", values)
+    }
+
+    /// The nodes then keep the file for this account too.
+    func noteSupplying(_ id: FileID) throws { try history.setValue(true, named: "supplied \(id)") }
+
+    func hasSupplied(_ id: FileID) throws -> Bool { try history.value(Bool.self, named: "supplied \(id)") == true }
 
     /// The nodes lacked these, and the account's other devices were asked.
     func expired() throws -> Set<FileID> { Set(try history.settings("expired").compactMap { FileID($0) }) }
@@ -70,5 +86,8 @@ struct FileLedger {
     func forget(_ id: FileID) throws {
         try setExpired(id, false)
         try history.setValue(nil, named: "asked \(id)")
+        guard try history.messages(withFile: id).isEmpty else { return }
+        try history.setValue(nil, named: "supplied \(id)")
+        try history.run("DELETE FROM setting WHERE name = 'taken ' || hex(?)", [Data(id.bytes)])
     }
 }

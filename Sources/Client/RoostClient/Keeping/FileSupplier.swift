@@ -111,6 +111,7 @@ enum FileSupplier {
         // In a group, its uploader has answered.
         if try await client.transfers().isStored(file.id) { return !chore.to.hasPrefix("~") }
         guard try isOwn || client.read({ try mayGive(file.layout.size, $0) }) else { return false }
+        try client.read { try FileLedger($0).noteSupplying(file.id) }
         return try await upload(file, days: nil, client)
     }
 

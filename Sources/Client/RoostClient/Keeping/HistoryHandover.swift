@@ -1,4 +1,5 @@
 import Foundation
+import GRDB
 import RoostConnection
 import RoostCore
 import RoostDevice
@@ -14,9 +15,12 @@ enum HistoryHandover {
         /// The last message that is in a part.
         var after: Int64 = 0
         var head: SharedFile?
+        /// How often it has begun again, because a part had expired.
+        let restarts: Int
     }
 
     private static let keptDays: Int = 7
+    private static let restartsMax: Int = 2
     private static let pagesOfRound: Int = 8
 
     static func progress(in history: History) throws -> [HistoryTransfer] {
@@ -34,33 +38,50 @@ enum HistoryHandover {
         if progress.hasEnded { try history.setValue(nil, named: "handoverJob \(device)") }
     }
 
-    static func end(to device: UInt64, in history: History) throws {
-        for word in ["handover", "handoverJob"] { try history.setValue(nil, named: "\(word) \(device)") }
-    }
-
-    private static func isOther(_ device: UInt64, _ client: isolated RoostClient) throws(RoostClient.Failure) -> Bool {
-        let readers: [DeviceID] = try client.ownChain().readers.map(\.id)
-        return device != client.deviceID && readers.contains(DeviceID(device))
+    static func end(_ shown: HistoryTransfer, _ client: isolated RoostClient) throws(RoostClient.Failure) {
+        try client.step { step in
+            guard try progress(in: step.history).contains(where: shown.covers) else { return }
+            let open: Job? = try job(for: shown.device, in: step.history)
+            for word in ["handover", "handoverJob"] { try step.history.setValue(nil, named: "\(word) \(shown.device)") }
+            guard let open, client.state == .ready, try HistoryTransfer.isOther(shown.device, client) else { return }
+            try client.machine?.tell(DeviceID(shown.device), .transferStopped(id: open.id), now: client.now)
+        }
     }
 
     static func begin(to device: UInt64, _ client: isolated RoostClient) throws(RoostClient.Failure) {
         guard client.state == .ready else { throw .notLinked }
-        guard try isOther(device, client) else { throw .invalid(reason: "\(device) is no other linked device") }
-        var random = GeneratedRandomness(SystemRandomNumberGenerator())
-        let job: Job = Job(id: random.bytes(16))
+        guard try HistoryTransfer.isOther(device, client) else {
+            throw .invalid(reason: "\(device) is no other linked device")
+        }
         try client.step { step in
-            try step.history.setValue(HistoryTransfer(device: device, isOutgoing: true), named: "handover \(device)")
-            try step.history.setValue(job, named: "handoverJob \(device)")
-            try client.machine?.tell(DeviceID(device), .transfer(id: job.id, head: nil), now: client.now)
+            let id: [UInt8] = try addJob(for: device, restarts: 0, in: step.history)
+            try client.machine?.tell(DeviceID(device), .transfer(id: id, head: nil), now: client.now)
         }
         wake(client)
     }
 
-    static func take(_ report: TransferReport, from device: DeviceID, in history: History) throws {
-        guard let job = try job(for: device.rawValue, in: history), job.id == report.id, job.head != nil else { return }
-        try change(device.rawValue, in: history) {
+    private static func addJob(for device: UInt64, restarts: Int, in history: History) throws -> [UInt8] {
+        var random = GeneratedRandomness(SystemRandomNumberGenerator())
+        let job: Job = Job(id: random.bytes(16), restarts: restarts)
+        try history.setValue(HistoryTransfer(device: device, isOutgoing: true), named: "handover \(device)")
+        try history.setValue(job, named: "handoverJob \(device)")
+        return job.id
+    }
+
+    static func take(_ report: TransferReport, from device: DeviceID, of client: isolated RoostClient, in step: Step)
+        throws
+    {
+        let stage: HistoryTransfer.Stage? = HistoryTransfer.Stage(rawValue: report.state)
+        guard let job = try job(for: device.rawValue, in: step.history), job.id == report.id,
+            job.head != nil || stage == .stopped
+        else { return }
+        if stage == .expired, job.restarts < restartsMax {
+            _ = try addJob(for: device.rawValue, restarts: job.restarts + 1, in: step.history)
+            return step.afterCommit { wake(client) }
+        }
+        try change(device.rawValue, in: step.history) {
             ($0.messages, $0.files) = (Int(clamping: report.messages), Int(clamping: report.files))
-            $0.stage = HistoryTransfer.Stage(rawValue: report.state) ?? $0.stage
+            ($0.deleted, $0.stage) = (Int(clamping: report.deleted), stage ?? $0.stage)
         }
     }
 
@@ -73,7 +94,7 @@ enum HistoryHandover {
 
     private static func advance(to device: UInt64, _ client: isolated RoostClient) async throws {
         while let known = try client.read({ try job(for: device, in: $0) }) {
-            guard try isOther(device, client) else {
+            guard try HistoryTransfer.isOther(device, client) else {
                 return try client.read { try change(device, in: $0) { $0.stage = .expired } }
             }
             if let head = known.head {
@@ -110,7 +131,13 @@ enum HistoryHandover {
         }
         if let part = cutter.rest() { next.list.parts.append(try await client.upload(part: part, days: keptDays)) }
         next.list.files = files.sorted()
-        if next.after == job.after { next.head = try await upload(head: Array(try History.json(next.list)), client) }
+        guard next.after == job.after else { return next }
+        next.list.lifetimes = try client.read { history in
+            try history.rows("SELECT id, lifetime FROM conversation WHERE lifetime > 0").map {
+                HistoryTransfer.Lifetime(chat: $0[0], lifetimeS: $0[1])
+            }
+        }
+        next.head = try await upload(head: Array(try History.json(next.list)), client)
         return next
     }
 

@@ -1,9 +1,12 @@
+import RoostCore
+import RoostEncryption
+
 /// A history on its way between this device and another one of the account. It goes on after a restart, and at its end
 /// both compare their counts. The messages that arrive cause no events.
 public struct HistoryTransfer: Codable, Equatable, Sendable {
     enum Stage: String, Codable {
         case offered = ""
-        case messages, files, full, done, expired
+        case messages, files, full, done, expired, stopped
     }
 
     /// What the sending device has uploaded.
@@ -11,6 +14,12 @@ public struct HistoryTransfer: Codable, Equatable, Sendable {
         var parts: [BackupFormat.Part]
         var messages: Int
         var files: [String]
+        var lifetimes: [Lifetime]?
+    }
+
+    struct Lifetime: Codable {
+        let chat: String
+        let lifetimeS: UInt32
     }
 
     /// The other device.
@@ -19,9 +28,11 @@ public struct HistoryTransfer: Codable, Equatable, Sendable {
     public let isOutgoing: Bool
     /// How many messages have arrived.
     public internal(set) var messages: Int = 0
-    /// How many there are. The number is not final while they are uploaded.
+    /// How many of those the receiving device has not taken, because they were deleted there. Tell the person.
+    public internal(set) var deleted: Int = 0
+    /// How many messages there are. The number is not final while they are uploaded.
     public internal(set) var allMessages: Int = 0
-    /// How many files have a copy on the receiving device. They come only after ``KeptFiles/start(defaultBudget:)``.
+    /// How many files have a copy on the receiving device. The transfer waits for ``KeptFiles/start(defaultBudget:)``.
     public internal(set) var files: Int = 0
     /// How many files have a copy on the sending device.
     public internal(set) var allFiles: Int = 0
@@ -29,7 +40,7 @@ public struct HistoryTransfer: Codable, Equatable, Sendable {
     var isDismissed: Bool = false
 
     /// Whether nothing more will come.
-    public var hasEnded: Bool { stage == .done || stage == .expired }
+    public var hasEnded: Bool { [.done, .expired, .stopped].contains(stage) }
 
     /// Whether all messages and files have arrived.
     public var isWhole: Bool { stage == .done && messages == allMessages && files == allFiles }
@@ -52,14 +63,22 @@ public struct HistoryTransfer: Codable, Equatable, Sendable {
         }.filter { !$0.isDismissed }
     }
 
-    /// Hides a transfer that has ended, or gives up one that this device sends.
+    /// Hides a transfer that has ended. Gives up an open one, and tells the other device. What has arrived stays.
     public func dismiss(in client: RoostClient) async throws(RoostClient.Failure) {
-        try await client.read { @Sendable history in
-            if isOutgoing { return try HistoryHandover.end(to: device, in: history) }
-            for var job in try HistoryIntake.jobs(in: history) where job.progress == self && hasEnded {
-                job.progress.isDismissed = true
-                try HistoryIntake.put(job, in: history)
-            }
-        }
+        if isOutgoing { try await HistoryHandover.end(self, client) } else { try await HistoryIntake.end(self, client) }
+    }
+
+    /// Whether dismissing it applies to the stored one, which may have taken its place.
+    func covers(_ stored: HistoryTransfer) -> Bool { stored.device == device && (stored.hasEnded || !hasEnded) }
+
+    static func isOther(_ device: UInt64, _ client: isolated RoostClient) throws(RoostClient.Failure) -> Bool {
+        let readers: [DeviceID] = try client.ownChain().readers.map(\.id)
+        return device != client.deviceID && readers.contains(DeviceID(device))
+    }
+
+    /// Call it after a connection, and when the account's devices have changed.
+    static func wake(_ client: isolated RoostClient) {
+        HistoryIntake.wake(client)
+        HistoryHandover.wake(client)
     }
 }

@@ -18,21 +18,32 @@ enum BackupAttachments {
         let open: [String] = files.reversed().filter { seen.insert($0).inserted }
         let first: Unkept = try await keep(open)
         var (unsaved, lost): (Set<String>, Set<String>) = (Set(first.full), Set(first.missing.filter { !hasCopy($0) }))
-        var (waiting, uploads): (Set<String>, Int) = ([], 0)
+        var (waiting, uploads, isFull): (Set<String>, Int, Bool) = ([], 0, !first.full.isEmpty)
         for name in first.missing where !lost.contains(name) {
             // A full backup would refuse a file after its upload.
-            if !unsaved.isEmpty {
+            if isFull {
                 unsaved.insert(name)
-            } else if uploads >= uploadsMax, !isThorough {
+                continue
+            }
+            guard uploads < uploadsMax || isThorough else {
                 waiting.insert(name)
-            } else if try await upload(name, client) {
-                uploads += 1
-                let second: Unkept = try await keep([name])
-                unsaved.formUnion(second.missing + second.full)
-            } else if hasCopy(name) {
-                unsaved.insert(name)
-            } else {
-                lost.insert(name)
+                continue
+            }
+            uploads += 1
+            do {
+                if try await upload(name, client) {
+                    let second: Unkept = try await keep([name])
+                    waiting.formUnion(second.missing)
+                    unsaved.formUnion(second.full)
+                    isFull = !second.full.isEmpty
+                } else if hasCopy(name) {
+                    unsaved.insert(name)
+                } else {
+                    lost.insert(name)
+                }
+            } catch TransferFailure.refused {
+                // Such as the day's quota. It must not hold up the messages.
+                waiting.insert(name)
             }
         }
         unsaved.formUnion(waiting.union((state.unsaved ?? []).subtracting(open).intersection(files)))
@@ -43,13 +54,8 @@ enum BackupAttachments {
         return next
     }
 
-    /// A file that the nodes refuse must not hold up the messages.
     private static func upload(_ name: String, _ client: isolated RoostClient) async throws -> Bool {
         guard let id = FileID(name), let file = try client.read({ try FileLedger($0).file(id) }) else { return false }
-        do {
-            return try await FileSupplier.upload(file, days: 1, client)
-        } catch TransferFailure.refused {
-            return false
-        }
+        return try await FileSupplier.upload(file, days: 1, client)
     }
 }

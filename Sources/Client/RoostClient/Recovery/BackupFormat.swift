@@ -9,6 +9,8 @@ package enum BackupFormat {
         var id: Data?
         /// The id of a message that the writer lacks, and that other backups may have.
         var had: Data?
+        /// The id of the message for which the line `deletedByAdmin` stands.
+        var deleted: Data?
         var chat: String?
         var author: String?
         var atMs: Int64?
@@ -22,6 +24,12 @@ package enum BackupFormat {
         var loss: RoostClient.Message.Loss?
         var origin: Place?
         var received: Place?
+
+        /// `nil` if no history can take it.
+        var place: (chat: String, author: String, time: Int64)? {
+            guard let chat, Address(chat) != nil, let author, let atMs, (0..<1 << 53).contains(atMs) else { return nil }
+            return (chat, author, atMs)
+        }
     }
 
     /// Where later receipts name a message: device, stream and number.
@@ -126,17 +134,21 @@ package enum BackupFormat {
 
     /// Joins backups, the latest first. A deletion for everyone in any of them wins, and so does an edit.
     package static func merge(_ backups: [[Record]]) -> [Record] {
-        let ids: Set<Data> = Set(backups.joined().compactMap(\.id))
+        let byAdmins: Set<Data> = Set(backups.joined().compactMap(\.deleted))
+        let ids: Set<Data> = byAdmins.union(backups.joined().compactMap(\.id))
         var (merged, places, writers) = ([Record](), [Data: Int](), [Data: Int]())
         for (number, backup) in backups.enumerated() {
             for record in backup where record.had.map(ids.contains) != true {
                 guard let id = record.id else {
                     // One backup can have several lines of the same time.
-                    let name: Data = record.had ?? Data("\(record.chat ?? "") \(record.atMs ?? 0)".utf8)
+                    let name: Data =
+                        record.had ?? record.deleted ?? Data("\(record.chat ?? "") \(record.atMs ?? 0)".utf8)
                     if writers[name] == nil { writers[name] = number }
                     if writers[name] == number { merged.append(record) }
                     continue
                 }
+                // The line of an admin's deletion stands for it.
+                if byAdmins.contains(id) { continue }
                 if let place = places[id] {
                     merged[place] = join(merged[place], record)
                 } else {
@@ -149,10 +161,12 @@ package enum BackupFormat {
     }
 
     /// The backups without deletions, and with only the first record of each message.
-    static func firstOfEach(_ backups: [[Record]]) -> [[Record]] {
+    package static func firstOfEach(_ backups: [[Record]]) -> [[Record]] {
         var seen: Set<Data> = []
         return backups.map { records in
-            records.filter { record in record.chat != nil && record.id.map { seen.insert($0).inserted } != false }
+            records.filter { record in
+                record.chat != nil && record.deleted == nil && record.id.map { seen.insert($0).inserted } != false
+            }
         }
     }
 

@@ -32,6 +32,7 @@ struct BackupLine: Codable {
             case .missing where note == .expired: BackupLine(event: "expired")
             case .missing(let count): BackupLine(event: "lost", count: count)
             case .lifetimeChanged(let seconds): BackupLine(event: "lifetime", lifetimeS: seconds)
+            case .deleted where note == .deletedByAdmin: BackupLine(event: "deletedByAdmin")
             case .erased: BackupLine(event: "erased")
             case .unreadable: BackupLine(event: "unreadable")
             case .unknown where note == .identityWentBack: BackupLine(event: "newIdentity", hasGoneBack: true)
@@ -67,6 +68,7 @@ struct BackupLine: Codable {
         case "lost": [Entry(body: .missing(count: count ?? 1))]
         case "lifetime": [Entry(body: .lifetimeChanged(seconds: lifetimeS ?? 0))]
         case "newIdentity" where hasGoneBack == true: [Entry(body: .unknown, note: .identityWentBack)]
+        case "deletedByAdmin": [Entry(body: .deleted, note: .deletedByAdmin)]
         case "erased": [Entry(body: .erased)]
         case "unreadable": [Entry(body: .unreadable)]
         case "undelivered": [Entry(body: .deleted, lifetime: lifetimeS ?? 1)]

@@ -47,6 +47,7 @@ package struct BackupRecords {
             let body: Message.Body = try JSONDecoder().decode(Message.Body.self, from: json)
             record.event = try BackupLine.json(of: body, note: note, author: row["author"])
             if body == .unreadable { record.had = row["hash"] }
+            if body == .deleted { record.deleted = row["hash"] }
             return record.event == nil ? nil : record
         }
         var content: Content =
@@ -114,37 +115,21 @@ package struct BackupRecords {
         return Int(after - before)
     }
 
-    /// Adds a part of another device's history as read. What was deleted or erased here stays away. Returns the number
-    /// of its messages.
-    package func take(transferred records: [Record]) throws -> Int {
-        let erased: Data = try History.json(Message.Body.erased)
-        var erasures: [String: Int64] = [:]
-        for chat in Set(records.compactMap(\.chat)) {
-            let sql: String = "SELECT max(time) FROM message WHERE conversation = ? AND body = ? AND hash IS NOT NULL"
-            erasures[chat] = try history.numbers(sql, [chat, erased]).first
-        }
-        for var record in records {
-            let hash: MessageID? = MessageID(column: record.id)
-            guard let chat = record.chat, record.atMs ?? 0 > erasures[chat] ?? -1, try hash.map(history.hasRead) != true
-            else { continue }
-            record.unread = nil
-            try restore(record)
-            guard let hash, let id = try history.numbers("SELECT id FROM message WHERE hash = ?", [hash.data]).first
-            else { continue }
-            try history.applyEarlyChanges(of: hash, to: id, in: chat)
-        }
-        return records.count { $0.content != nil }
-    }
-
     /// A thief can erase a conversation and delete own messages. The line of another author's deletion stays.
     private func forgetDeletion(of hash: Data) throws {
-        let sql: String = "SELECT 1 FROM message WHERE hash = ? AND (author <> ? OR body IS NOT ?)"
+        let sql: String = "SELECT 1 FROM message WHERE hash = ? AND (author <> ? OR body IS NOT ? OR note = ?)"
         let deleted: Data = try History.json(Message.Body.deleted)
-        if try history.rows(sql, [hash, history.user, deleted]).isEmpty { try note(had: hash) }
+        let values: StatementArguments = [hash, history.user, deleted, Message.Note.deletedByAdmin.rawValue]
+        if try history.rows(sql, values).isEmpty { try note(had: hash) }
     }
 
     /// Adds a record, unless it is here or was deleted for everyone. It causes no event.
     package func restore(_ record: Record) throws {
+        if let id = record.deleted {
+            let line: Record = Record(
+                id: id, chat: record.chat, author: record.author, atMs: record.atMs, event: record.event)
+            return try restore(line)
+        }
         if let id = record.id ?? (record.chat == nil ? record.had : nil) {
             let lacked: Int = try history.run("DELETE FROM setting WHERE name = 'had ' || hex(?)", [record.id])
             let added: Int = try history.run("INSERT OR IGNORE INTO payload (hash) VALUES (?)", [id])

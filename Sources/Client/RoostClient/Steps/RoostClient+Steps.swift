@@ -23,6 +23,7 @@ extension RoostClient {
                 isMachineAhead = true
                 try exchangeWithMachine(in: step)
                 try AccountWatch.markOrphans(in: history, of: self, sinceHead: head)
+                if head != machine?.encryption.keys.ownChain.head { step.afterCommit { HistoryTransfer.wake(self) } }
                 return (value, step)
             }
         } catch {

@@ -120,7 +120,7 @@ extension EncryptedSession {
         case .resent(let id, let json, let to): replace(id, json, to: to, from: incoming.place.from, in: nil, now: now)
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .lifetimes, .erasure, .fileRequest, .fileAnswer,
             .latestRequest, .latestAnswer, .secondTurn, .blocks, .received, .wantedFiles, .suppliedFiles, .transfer,
-            .transferReport, .unknown:
+            .transferStopped, .transferReport, .unknown:
             output.transaction.append(.show(Message(id: id, place: incoming.place, content: content)))
             noteTalk(incoming.place, now: now)
         }

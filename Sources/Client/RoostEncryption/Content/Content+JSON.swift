@@ -40,7 +40,7 @@ private struct ContentFields: Codable {
         case keys, lists, people, content, gone, to, chats, chat, changedAtMs, note
         case group, user, device, chain, n, `public`, version, hash, beforeMs
         case restoredAtMs, messages, sentAtMs, delivered, blocks, startMs, endMs, upToMs
-        case files, proof, head, state, author
+        case files, proof, head, state, author, stopped, deleted
     }
 
     private enum Kind: String, Encodable {
@@ -99,6 +99,7 @@ private struct ContentFields: Codable {
             case .wantedFiles: .wantedFiles(try fields.list([WishFields].self, .files).map(\.wish))
             case .suppliedFiles:
                 .suppliedFiles(try fields.list([Data].self, .ids).map { try fields.require(FileID(Array($0)), .ids) })
+            case .transfer where try fields.flag(.stopped): .transferStopped(id: try fields.bytes(.id, count: 16))
             case .transfer:
                 .transfer(
                     id: try fields.bytes(.id, count: 16),
@@ -108,6 +109,7 @@ private struct ContentFields: Codable {
                     TransferReport(
                         id: try fields.bytes(.id, count: 16), messages: try fields.long(.messages),
                         files: try fields.long(.files),
+                        deleted: fields.contains(.deleted) ? try fields.long(.deleted) : 0,
                         state: fields.contains(.state) ? try fields.text(.state, max: 16) : ""))
             case .resend: .resend(try fields.messages(.ids))
             case .received: .received(try fields.messages(.ids))
@@ -194,11 +196,16 @@ private struct ContentFields: Codable {
             try write(.transfer)
             try fields.encode(Data(id), forKey: .id)
             try head?.encode(to: &fields, id: .head)
+        case .transferStopped(let id):
+            try write(.transfer)
+            try fields.encode(Data(id), forKey: .id)
+            try fields.encode(true, forKey: .stopped)
         case .transferReport(let report):
             try write(.transferReport)
             try fields.encode(Data(report.id), forKey: .id)
             try fields.encode(String(report.messages), forKey: .messages)
             try fields.encode(String(report.files), forKey: .files)
+            try fields.encode(String(report.deleted), forKey: .deleted)
             try fields.encode(report.state, forKey: .state)
         case .resend(let ids), .received(let ids):
             try write(content == .resend(ids) ? .resend : .received)

@@ -40,6 +40,8 @@ public enum Content: Equatable, Sendable {
     case suppliedFiles([FileID])
     /// Another own device offers its history. The head lists the parts, once they are uploaded.
     case transfer(id: [UInt8], head: SharedFile?)
+    /// That device has ended the transfer.
+    case transferStopped(id: [UInt8])
     /// Answers that offer.
     case transferReport(TransferReport)
     /// Asks for messages that could not be read.
@@ -98,7 +100,7 @@ public enum Content: Equatable, Sendable {
         switch self {
         case .answer, .groupKeys, .verified, .lifetimes, .fileRequest, .fileAnswer, .resend, .resent: true
         case .latestRequest, .latestAnswer, .lostIdentities, .secondTurn, .blocks, .received: true
-        case .wantedFiles, .suppliedFiles, .transfer, .transferReport: true
+        case .wantedFiles, .suppliedFiles, .transfer, .transferStopped, .transferReport: true
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .erasure, .unknown: false
         }
     }
@@ -116,7 +118,7 @@ public enum Content: Equatable, Sendable {
     var isForWholeGroup: Bool {
         switch self {
         case .erasure, .groupKeys, .verified, .lostIdentities, .resend, .resent, .latestRequest, .latestAnswer: false
-        case .blocks, .received, .transfer, .transferReport: false
+        case .blocks, .received, .transfer, .transferStopped, .transferReport: false
         case .text, .file, .edit, .deletion, .reaction, .lifetime, .unknown: true
         case .answer, .lifetimes, .fileRequest, .fileAnswer, .secondTurn, .wantedFiles, .suppliedFiles: true
         }
@@ -125,7 +127,7 @@ public enum Content: Equatable, Sendable {
     /// Whether it counts from a writer who is no linked device of the reader's account.
     func isObeyed(fromOwnAccount isOwn: Bool) -> Bool {
         switch self {
-        case .blocks, .received, .transfer, .transferReport: false
+        case .blocks, .received, .transfer, .transferStopped, .transferReport: false
         // What is resent would count as the content of the device that wrote the unread message.
         case .resent, .wantedFiles, .suppliedFiles: !isOwn
         default: true

@@ -6,11 +6,13 @@ public struct TransferReport: Equatable, Sendable {
     public let messages: UInt64
     /// The number of its files that are here.
     public let files: UInt64
-    /// Empty at first, then `messages`, `files`, `full`, `done` or `expired`.
+    /// How many of `messages` were not taken, because they were deleted only here.
+    public let deleted: UInt64
+    /// Empty at first, then `messages`, `files`, `full`, `done`, `expired` or `stopped`.
     public let state: String
 
     /// Creates a report.
-    public init(id: [UInt8], messages: UInt64, files: UInt64, state: String) {
-        (self.id, self.messages, self.files, self.state) = (id, messages, files, state)
+    public init(id: [UInt8], messages: UInt64, files: UInt64, deleted: UInt64 = 0, state: String) {
+        (self.id, self.messages, self.files, self.deleted, self.state) = (id, messages, files, deleted, state)
     }
 }

@@ -63,5 +63,8 @@ extension KeptFiles.Share {
 extension HistoryTransfer {
     var way: String { "\(isOutgoing ? "to" : "from") device \(device)" }
 
-    var words: String { "Messages: \(messages) of \(allMessages). Files: \(files) of \(allFiles)." }
+    var words: String {
+        "Messages: \(messages) of \(allMessages). Files: \(files) of \(allFiles)."
+            + (deleted == 0 ? "" : " Left out, because they were deleted \(isOutgoing ? "there" : "here"): \(deleted).")
+    }
 }

@@ -121,7 +121,8 @@ import Testing
             .resent(id, [1, 2, 3], to: Address(group: 7)), .resent(id, nil), .deletion(id, author: "bob"),
             .wantedFiles([FileWish(file.id), FileWish(for: file, by: .test("bob"))]), .suppliedFiles([file.id]),
             .transfer(id: id.bytes, head: nil), .transfer(id: id.bytes, head: file),
-            .transferReport(TransferReport(id: id.bytes, messages: .max, files: 0, state: "done")),
+            .transferReport(TransferReport(id: id.bytes, messages: .max, files: 0, deleted: 2, state: "done")),
+            .transferStopped(id: id.bytes),
         ]
         for content in contents { #expect(Content(try content.json()) == content) }
         for tooLong: Content in [.text(String(repeating: "x", count: 65_537)), .lifetime(.max), .unknown] {

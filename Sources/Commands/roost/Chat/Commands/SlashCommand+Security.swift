@@ -42,7 +42,7 @@ extension SlashCommand {
                     return try await HistoryTransfer.begin(to: arguments.number(), from: chat.client)
                 }
                 for open in try await HistoryTransfer.all(of: chat.client) { try await open.dismiss(in: chat.client) }
-                chat.note("this device sends no more chats")
+                chat.note("this device sends and takes no more chats")
             },
             SlashCommand("/remove-device N", "remove a device; asks for your password") { chat, arguments in
                 let device: UInt64 = try arguments.number()

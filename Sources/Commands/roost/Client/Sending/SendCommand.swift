@@ -39,14 +39,10 @@ struct SendCommand: AsyncParsableCommand {
     @Option(help: "A file to send. Repeat the option for more.", completion: .file())
     var file: [String] = []
 
-    @Flag(
-        help: """
-            Remove the place, the time and the camera from photos and videos. Refuse those that would keep them. \
-            (default for a command that is typed in a terminal)
-            """)
+    @Flag(help: "Remove the place, the time and the camera from photos and videos. Refuse those that would keep them.")
     var stripMetadata = false
 
-    @Flag(help: "Send files byte for byte. (default in a script, with a warning if that may tell a place)")
+    @Flag(help: "Send files byte for byte, as by default, but without a warning if one may tell a place.")
     var keepMetadata: Bool = false
 
     @Option(help: "Seconds to wait until everything is sent.")
@@ -67,9 +63,9 @@ struct SendCommand: AsyncParsableCommand {
         }
         let text = try message()
         try await ChatFailure.escaping {
-            let isCleaned: Bool = stripMetadata || !keepMetadata && MetadataDefault.removes(from: paths)
+            if !stripMetadata, !keepMetadata { MetadataDefault.warn(of: paths) }
             let batch = try RoostClient.Batch(
-                to: Typed.nameOrText(recipient), text: text, files: paths.map(\.shown), removesMetadata: isCleaned)
+                to: Typed.nameOrText(recipient), text: text, files: paths.map(\.shown), removesMetadata: stripMetadata)
             let directory = try await options.directory(of: user)
             let (entry, lock) = try keep(batch, files: paths.map(\.bytes), in: directory)
             defer { lock.release() }

@@ -1,0 +1,68 @@
+import Foundation
+import GRDB
+import RoostCore
+import RoostEncryption
+
+/// Adds the records of another own device as read. What was deleted here, or erased by this account, stays away.
+package struct TransferredRecords {
+    package struct Count: Equatable {
+        /// Those that are here, or were deleted.
+        package var messages: Int = 0
+        /// Those of them that this account has not deleted or erased on all its devices.
+        package var deleted: Int = 0
+    }
+
+    private let history: History
+
+    package init(_ history: History) { self.history = history }
+
+    /// Call it for an erasure of this account, before it has a line.
+    func noteErasure(of chat: String, upTo time: Int64) throws {
+        try history.setValue(max(time, try erasedUpTo(in: chat)), named: "erased \(chat)")
+    }
+
+    /// Release 0.7 has kept only the line of an erasure.
+    private func erasedUpTo(in chat: String) throws -> Int64 {
+        if let time = try history.value(Int64.self, named: "erased \(chat)") { return time }
+        let sql: String = """
+            SELECT max(time) FROM message WHERE conversation = ? AND author = ? AND body = ? AND hash IS NOT NULL
+            """
+        let erased: Data = try History.json(RoostClient.Message.Body.erased)
+        return try history.numbers(sql, [chat, history.user, erased]).first ?? -1
+    }
+
+    package func take(_ records: [BackupFormat.Record]) throws -> Count {
+        var (count, erasures): (Count, [String: Int64]) = (Count(), [:])
+        for chat in Set(records.compactMap(\.chat)) { erasures[chat] = try erasedUpTo(in: chat) }
+        for record in records {
+            // A record that cannot be stored must not count, and must not keep a later copy out.
+            guard let place = record.place, record.content.map({ Content(Array($0)).marks != nil }) != false
+            else { continue }
+            if record.content != nil { count.messages += 1 }
+            guard place.time > erasures[place.chat] ?? -1 else { continue }
+            let hash: MessageID? = MessageID(column: record.id ?? record.deleted)
+            guard let hash, try history.hasRead(hash) else {
+                try add(record, hash, to: place.chat)
+                continue
+            }
+            let sql: String = "SELECT id FROM message WHERE hash = ? AND +conversation = ? AND author = ?"
+            guard let id = try history.numbers(sql, [hash.data, place.chat, place.author]).first else {
+                if record.content != nil { count.deleted += 1 }
+                continue
+            }
+            guard record.deleted != nil, try history.message(id)?.note != .deletedByAdmin else { continue }
+            try history.apply(.deletion(hash, author: place.author), to: id, by: place.author, at: place.time)
+            try history.report(id, as: RoostClient.Event.changed)
+        }
+        return count
+    }
+
+    private func add(_ record: BackupFormat.Record, _ hash: MessageID?, to chat: String) throws {
+        var read: BackupFormat.Record = record
+        read.unread = nil
+        try BackupRecords(history).restore(read)
+        guard let hash, let id = try history.numbers("SELECT id FROM message WHERE hash = ?", [hash.data]).first
+        else { return }
+        try history.applyEarlyChanges(of: hash, to: id, in: chat)
+    }
+}

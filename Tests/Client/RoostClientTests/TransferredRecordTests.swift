@@ -1,0 +1,97 @@
+import Foundation
+import RoostClient
+import RoostConnection
+import RoostEncryption
+import Testing
+
+/// Alice's old device gives its records to her new one.
+struct TransferredRecordTests {
+    private typealias Records = [BackupFormat.Record]
+
+    private let old: TestHistory
+    private let new: TestHistory
+
+    init() throws { (old, new) = (try TestHistory(), try TestHistory()) }
+
+    private func records() throws -> Records {
+        try old.run { try BackupRecords($0).page(after: 0).compactMap(\.record) }
+    }
+
+    /// The counts of messages, and of deleted ones.
+    private func take(_ records: Records) throws -> [Int] {
+        let count: TransferredRecords.Count = try new.run { try TransferredRecords($0).take(records) }
+        return [count.messages, count.deleted]
+    }
+
+    private func deleteAsAdmin(_ hash: MessageID) throws {
+        try old.receive(.deletion(hash, author: "bob"), from: "carol", in: TestHistory.group)
+        try old.run { history in
+            for claim in try AdminDeletions(history).claims() {
+                try AdminDeletions(history).decide(claim, admins: ["carol"])
+            }
+        }
+    }
+
+    @Test func `they are read, and obey a deletion that has overtaken them`() throws {
+        try old.receive(.text("kept"))
+        try new.receive(.deletion(try old.receive(.text("regretted"))))
+        for _ in 0..<2 { #expect(try take(records()) == [2, 0]) }
+        #expect(try new.texts() == ["kept", "this message was deleted"])
+        #expect(try new.unread() == 0)
+    }
+
+    @Test func `an own erasure keeps them out up to its limit`() throws {
+        try old.receive(.text("erased"))
+        try old.receive(.text("later"), minute: 2)
+        try new.receive(.erasure(upToMs: TestHistory.start.milliseconds + 60_000), from: "alice", minute: 3)
+        #expect(try take(records()) == [2, 0])
+        #expect(try new.texts().sorted() == ["alice erased the conversation", "later"])
+    }
+
+    @Test func `the other person's erasure keeps out only what it has removed here, and that is told`() throws {
+        try old.receive(.text("kept"))
+        try new.receive(.text("removed"), hash: try old.receive(.text("removed")))
+        try new.receive(.erasure(), minute: 1)
+        #expect(try take(records()) == [2, 1])
+        #expect(try new.texts().sorted() == ["bob erased the conversation", "kept"])
+    }
+
+    @Test func `one that cannot be stored does not count`() throws {
+        let json: String = #"""
+            [{"id": "AQEBAQEBAQEBAQEBAQEBAQ==", "chat": "bob", "author": "bob", "atMs": 1, "content": "e30="},
+            {"chat": "bob", "atMs": 1, "content": "eyJ0ZXh0IjoibTEiLCJ0eXBlIjoidGV4dCJ9"}]
+            """#
+        #expect(try take(JSONDecoder().decode(Records.self, from: Data(json.utf8))) == [0, 0])
+        #expect(try new.texts().isEmpty)
+    }
+
+    @Test func `an admin's deletion brings its line, and takes the message`() throws {
+        let both: MessageID = try old.receive(.text("spam"), in: TestHistory.group)
+        try new.receive(.text("spam"), in: TestHistory.group, hash: both)
+        let late: MessageID = try old.receive(.text("spam"), in: TestHistory.group)
+        for hash in [both, late] { try deleteAsAdmin(hash) }
+        for _ in 0..<2 { #expect(try take(records()) == [0, 0]) }
+        try new.receive(.text("spam"), in: TestHistory.group, hash: late)
+        #expect(try new.texts() == [String](repeating: "this message was deleted by an admin", count: 2))
+    }
+
+    @Test(arguments: [false, true])
+    func `an admin's deletion in a backup counts, unless earlier versions are read`(isEarlier: Bool) throws {
+        let hash: MessageID = try old.receive(.text("spam"), in: TestHistory.group)
+        let full: Records = try records()
+        try deleteAsAdmin(hash)
+        let backups: [Records] = [try records() + old.run { try BackupRecords($0).gone() }, full]
+        let merged: Records = BackupFormat.merge(isEarlier ? BackupFormat.firstOfEach(backups) : backups)
+        try new.run { try merged.forEach(BackupRecords($0).restore) }
+        #expect(try new.texts() == [isEarlier ? "spam" : "this message was deleted by an admin"])
+    }
+
+    @Test func `the first upload from a copy opens whole`() throws {
+        let file: URL = URL(fileURLWithPath: #filePath).appending(path: "../../../released/records/upload-of-copy")
+        let sample: String = try String(contentsOf: file.standardized, encoding: .utf8)
+        let encoder: JSONEncoder = JSONEncoder()
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        let again: Data = try encoder.encode(JSONDecoder().decode(FileUpload.self, from: Data(sample.utf8)))
+        #expect(String(decoding: again, as: UTF8.self) + "\n" == sample)
+    }
+}
