@@ -128,11 +128,12 @@ test("a file that would take minutes is given up", async () => {
     same(await codecsOf(new Blob([bytesOf(element("\x1aE\xdf\xa3") + elements(5000))])), undefined);
     // All pages share one long table of colours.
     const [colours, pageBytes] = [400_000, 54];
-    const pages = (/** @type {number} */ count) => bytesOf(`MM\0*${u32(8)}` + Array.from({ length: count }, (_, i) => {
+    /** @param {number} count */
+    const pages = (count) => bytesOf([`MM\0*${u32(8)}`, ...Array.from({ length: count }, (_, i) => {
         const entries = [[262, 1, 1], [273, 1, 0], [279, 1, 1], [320, colours, 8 + count * pageBytes]]
             .map(([tag, count, value]) => u32((tag << 16) | 4) + u32(count) + u32(value));
         return `\0\x04${entries.join("")}${u32(i + 1 < count ? 8 + (i + 1) * pageBytes : 0)}`;
-    }).join("") + "\0".repeat(4 * colours));
+    }), "\0".repeat(4 * colours)].join(""));
     same([!!await cleaned(pages(2)), !!await cleaned(pages(3))], [true, false]);
 });
 

@@ -76,7 +76,10 @@ export async function cleanTiff(picture) {
     const isLittleEndian = holds(head, "II");
     const pages = /** @type {Set<number>} */ (new Set());
     let spent = 0;
-    const spend = (/** @type {number} */ numbers) => need((spent += numbers) <= numbersMax);
+    const spend = (/** @type {number} */ numbers) => {
+        spent += numbers;
+        need(spent <= numbersMax);
+    };
     file.keep(0, 8);
     let next = viewOf(head).getUint32(4, isLittleEndian);
     do {
