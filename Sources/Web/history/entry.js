@@ -140,6 +140,7 @@ export function changed(entry, { chat, author, content, isByAdmin, ...change }) 
     const sentAtMs = change.id === undefined ? change.atMs : atMs;
     if (!mayChange(content.type, { from: author, sentAtMs }, { from: entry.author, sentAtMs: atMs })) return undefined;
     if (content.type === "edit") return { ...entry, text: content.text, isEdited: true };
+    if (entry.type === "gone" && entry.isByAdmin !== "doubtful") isByAdmin = true;
     // Nothing of the message stays on the disk.
     return { key, chat, author, type: "gone", text: "", atMs, origin, received, id, tick, message, isByAdmin };
 }

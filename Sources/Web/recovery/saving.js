@@ -50,6 +50,8 @@ const checkPauseMs = 7 * 24 * 3600_000;
 export const attachmentsPart = 0.8;
 const attachmentsMax = 4000;
 const warningPart = 0.9;
+/** A check that fails stays due, and must not read the whole history at each attempt. */
+let distrustedAtMs = -Infinity;
 
 /** @returns {Promise<Omissions>} */
 export const omissions = async () => await preferences.get("backup omits") ?? {};
@@ -105,7 +107,10 @@ async function saveRound({ api, client }, checksFiles, progress) {
     const mayFit = !before.unsaved || (before.unsaved.length > 0 && gainedBytes > 100_000);
     if (!isThere || isDue || mayFit) await writer.check(client.now());
     const tell = (/** @type {number} */ messages) => progress?.({ messages, waiting: writer.state.waiting ?? 0 });
-    if (isDue) await client.share(distrustSheets(client.database));
+    if (checksFiles || (isDue && performance.now() > distrustedAtMs + checkPauseMs / 2)) {
+        distrustedAtMs = performance.now();
+        await client.share(distrustSheets(client.database));
+    }
     const { parts, files, count } = await writer.uploadHistory(tell);
     const omitted = await writer.omit(unwanted(files, await omissions()));
     await writer.keepParts(parts);

@@ -84,10 +84,11 @@ export class Writer {
      * @returns {Promise<Set<string>>}
      */
     async omit(ids) {
-        const { attachments, leftOut, absorbed } = this.state;
-        const [omitted, absent] = [new Set(ids), new Set(leftOut)];
-        const held = ids.filter((id) => attachments.has(id) && !absent.has(id));
-        for (const id of absorbed ? ids : held) if (!await hasCopy(this.#database, bytesOfId(id))) omitted.delete(id);
+        const omitted = new Set(ids);
+        const held = ids.filter((id) => this.#listed.has(short(id)));
+        for (const id of this.state.absorbed ? ids : held) {
+            if (!await hasCopy(this.#database, bytesOfId(id))) omitted.delete(id);
+        }
         await this.#send("remove", held.filter((id) => omitted.has(id) && this.#listed.delete(short(id))));
         return omitted;
     }

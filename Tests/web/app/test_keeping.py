@@ -213,6 +213,8 @@ def test_a_backup_takes_a_late_copy_and_keeps_a_last_one(world):
     act(mira, "await (await import('/history/local-store.js')).preferences.put('backup omits', { chats: [value] })",
         jonas.name)
     same(saved_files(), [True, False])
+    act(mira, "await home.backups.save(true)")
+    same(saved_files(), [True, False])
 
     # As a recovery leaves it after a thief's deletion, in a browser that has kept its history.
     act(mira, """const { goneKey } = await import("/history/witness.js");

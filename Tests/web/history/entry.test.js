@@ -26,6 +26,13 @@ test("only the author changes a message, and only in time", () => {
     same(changed(entry(), late), undefined, "an edit after 15 minutes");
 });
 
+test("an own deletion as an admin puts no earlier one in doubt", () => {
+    const deletion = message({ n: 5, kind: "DELETION" });
+    const again = (/** @type {any} */ line) => changed(line, { ...deletion, isByAdmin: "doubtful" });
+    const lines = [entry(), again(entry()), changed(entry(), deletion)];
+    same(lines.map((line) => again(line)?.isByAdmin), ["doubtful", "doubtful", true]);
+});
+
 test("a deleted message keeps nothing of its content", () => {
     const reacted = changed(entry(), message({ kind: "REACTION" }, "❤️"));
     const gone = changed(/** @type {any} */ (reacted), message({ n: 5, kind: "DELETION" }));

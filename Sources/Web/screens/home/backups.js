@@ -42,6 +42,8 @@ export class Backups {
             if (["BACKUP_FULL", "CODE_INCOMPLETE", "MEDIA_FULL", "MEDIA_QUOTA"].includes(error.code)) {
                 this.problem = explain(error);
                 this.#nextAtMs += pauseMaxMs;
+                clearTimeout(this.#timer);
+                this.#timer = undefined;
                 this.#home.note();
             }
             this.plan();
