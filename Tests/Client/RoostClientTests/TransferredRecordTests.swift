@@ -1,6 +1,7 @@
 import Foundation
 import RoostClient
 import RoostConnection
+import RoostCore
 import RoostEncryption
 import Testing
 

@@ -90,8 +90,7 @@ extension History {
     /// Call it before these messages go for everybody. A message that goes only here still has its readers.
     func releaseFiles(of messages: [Message.ID]) throws {
         for id in messages {
-            guard let file = try file(of: id), try message(id)?.isOwn == true || FileLedger(self).hasSupplied(file.id)
-            else { continue }
+            guard let file = try file(of: id), try FileLedger(self).isHeld(file.id, of: id) else { continue }
             try setValue(true, named: "release \(file.id)")
         }
     }

@@ -65,7 +65,10 @@ struct FileLedger {
     /// The nodes then keep the file for this account too.
     func noteSupplying(_ id: FileID) throws { try history.setValue(true, named: "supplied \(id)") }
 
-    func hasSupplied(_ id: FileID) throws -> Bool { try history.value(Bool.self, named: "supplied \(id)") == true }
+    /// Whether this account has uploaded the file of a message.
+    func isHeld(_ id: FileID, of message: RoostClient.Message.ID) throws -> Bool {
+        try history.message(message)?.isOwn == true || history.value(Bool.self, named: "supplied \(id)") == true
+    }
 
     /// The nodes lacked these, and the account's other devices were asked.
     func expired() throws -> Set<FileID> { Set(try history.settings("expired").compactMap { FileID($0) }) }
