@@ -50,6 +50,8 @@ def test_a_terminal_and_a_browser_take_each_other_s_proof(world):
     has_copies(mira, 1)
     until("a copy", lambda: copies(otto))
     years.expire(world, mira)
+    # Otherwise she loads the supplied file, and answers in Ada's place.
+    years.load_on_demand(mira)
     mira.page.evaluate("caches.delete('files')")
     ada.open_chat(group)
     ada.push("Save plan.pdf")
