@@ -15,7 +15,7 @@ import { goneKey } from "./witness.js";
  * @property {number} batches
  * @property {number} present How many of their messages are here, or were deleted here.
  * @property {number} added How many of those are new.
- * @property {number} [deleted] How many of those were deleted only here.
+ * @property {number} [deleted] How many of those were deleted or erased here.
  * @property {number} anchor The key of the last new entry.
  */
 
@@ -94,7 +94,6 @@ export class Intake {
             const entry = entryFrom(record, this.#database.user);
             if (!entry) continue;
             if (record.content) progress.present++;
-            if (record.content && gone === "here") progress.deleted = (progress.deleted ?? 0) + 1;
             const name = entry.message && `${entry.chat} ${entry.message} ${entry.author}`;
             const same = named.find((one) => one.chat === entry.chat && one.author === entry.author);
             if (entry.isByAdmin && same && (this.#job.source === "transfer" || isPlaceholder(same))) {
@@ -102,7 +101,12 @@ export class Intake {
                 const isByAdmin = same.type === "gone" && !this.#isDoubtful(same) ? true : entry.isByAdmin;
                 await changes.messages.change({ chat, author, atMs, content, isByAdmin });
             }
-            if (seen.has(name) || !await this.#lacks(changes, entry, same, gone)) continue;
+            if (seen.has(name)) continue;
+            if (!await this.#lacks(changes, entry, same, gone)) {
+                const isDeleted = same ? same.type === "gone" : gone || await isErased(changes, entry);
+                if (record.content && isDeleted) progress.deleted = (progress.deleted ?? 0) + 1;
+                continue;
+            }
             if (name) seen.add(name);
             if (record.content) progress.added++;
             if (gone && record.content) for (const key of [goneKey(`${record.id}`), deletionsKey]) payloads.delete(key);
@@ -131,12 +135,12 @@ export class Intake {
      * @param {Entry | undefined} same
      * @param {unknown} gone
      */
-    async #lacks({ store }, entry, same, gone) {
+    async #lacks(changes, entry, same, gone) {
         const { source, undeletes } = this.#job;
         // A backup names the message of such a line among the deleted ones too.
         if (entry.isByAdmin && gone === "restored") gone = undefined;
         if (!undeletes && gone && (gone !== "here" || source === "transfer")) return false;
-        if (!undeletes && entry.atMs <= ((await store.chat(entry.chat)).erasedUpToMs ?? -Infinity)) return false;
+        if (!undeletes && await isErased(changes, entry)) return false;
         const isNamed = entry.message && (entry.type === "text" || entry.isByAdmin);
         if (!same) return isNamed || !this.#times.has(`${entry.chat} ${entry.atMs}`);
         const isBack = undeletes && same.type === "gone" && this.#isDoubtful(same);
@@ -148,6 +152,9 @@ export class Intake {
         return isByAdmin ? isByAdmin === "doubtful" : author === this.#database.user;
     }
 }
+
+/** @param {Changes} changes @param {Omit<Entry, "key">} entry @returns {Promise<boolean>} */
+const isErased = async ({ store }, { chat, atMs }) => atMs <= ((await store.chat(chat)).erasedUpToMs ?? -Infinity);
 
 /**
  * The screens hear only of the conversations, because these entries are no news.

@@ -36,7 +36,7 @@ struct TransferredRecordTests {
     @Test func `they are read, and obey a deletion that has overtaken them`() throws {
         try old.receive(.text("kept"))
         try new.receive(.deletion(try old.receive(.text("regretted"))))
-        for _ in 0..<2 { #expect(try take(records()) == [2, 0]) }
+        for deleted in 0..<2 { #expect(try take(records()) == [2, deleted]) }
         #expect(try new.texts() == ["kept", "this message was deleted"])
         #expect(try new.unread() == 0)
     }
@@ -45,7 +45,7 @@ struct TransferredRecordTests {
         try old.receive(.text("erased"))
         try old.receive(.text("later"), minute: 2)
         try new.receive(.erasure(upToMs: TestHistory.start.milliseconds + 60_000), from: "alice", minute: 3)
-        #expect(try take(records()) == [2, 0])
+        #expect(try take(records()) == [2, 1])
         #expect(try new.texts().sorted() == ["alice erased the conversation", "later"])
     }
 
@@ -66,14 +66,14 @@ struct TransferredRecordTests {
         #expect(try new.texts().isEmpty)
     }
 
-    @Test func `an admin's deletion brings its line, and takes the message`() throws {
+    @Test func `an admin's deletion brings its line, but takes no message that is here`() throws {
         let both: MessageID = try old.receive(.text("spam"), in: TestHistory.group)
         try new.receive(.text("spam"), in: TestHistory.group, hash: both)
         let late: MessageID = try old.receive(.text("spam"), in: TestHistory.group)
         for hash in [both, late] { try deleteAsAdmin(hash) }
         for _ in 0..<2 { #expect(try take(records()) == [0, 0]) }
         try new.receive(.text("spam"), in: TestHistory.group, hash: late)
-        #expect(try new.texts() == [String](repeating: "this message was deleted by an admin", count: 2))
+        #expect(try new.texts() == ["spam", "this message was deleted by an admin"])
     }
 
     @Test(arguments: [false, true])

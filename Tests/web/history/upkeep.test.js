@@ -110,7 +110,7 @@ if (globalThis.indexedDB) {
         await arrive(database, 5);
         await database.remove((await database.entries("jonas")).filter(({ atMs }) => atMs === 5)[0]);
         const { present, deleted } = await take(database, upTo(5));
-        same([present, deleted], [5, 1]);
+        same([present, deleted], [5, 3]);
         same([await found(database, "egg"), await found(database, "quince")], [[], [3]]);
     });
 }

@@ -8,7 +8,7 @@ package struct TransferredRecords {
     package struct Count: Equatable {
         /// Those that are here, or were deleted.
         package var messages: Int = 0
-        /// Those of them that this account has not deleted or erased on all its devices.
+        /// Those of them that were deleted or erased here.
         package var deleted: Int = 0
     }
 
@@ -38,23 +38,25 @@ package struct TransferredRecords {
             // A record that cannot be stored must not count, and must not keep a later copy out.
             guard let place = record.place, record.content.map({ Content(Array($0)).marks != nil }) != false
             else { continue }
-            if record.content != nil { count.messages += 1 }
-            guard place.time > erasures[place.chat] ?? -1 else { continue }
-            let hash: MessageID? = MessageID(column: record.id ?? record.deleted)
-            guard let hash, try history.hasRead(hash) else {
-                try add(record, hash, to: place.chat)
-                continue
-            }
-            let sql: String = "SELECT id FROM message WHERE hash = ? AND +conversation = ? AND author = ?"
-            guard let id = try history.numbers(sql, [hash.data, place.chat, place.author]).first else {
-                if record.content != nil { count.deleted += 1 }
-                continue
-            }
-            guard record.deleted != nil, try history.message(id)?.note != .deletedByAdmin else { continue }
-            try history.apply(.deletion(hash, author: place.author), to: id, by: place.author, at: place.time)
-            try history.report(id, as: RoostClient.Event.changed)
+            let isHere: Bool = try place.time > erasures[place.chat] ?? -1 && take(record, place.chat, place.author)
+            guard record.content != nil else { continue }
+            count.messages += 1
+            if !isHere { count.deleted += 1 }
         }
         return count
+    }
+
+    /// The line of an admin's deletion takes no message that is here: a stolen device could send it.
+    private func take(_ record: BackupFormat.Record, _ chat: String, _ author: String) throws -> Bool {
+        guard record.deleted == nil || Address(chat)?.isGroup == true else { return false }
+        let hash: MessageID? = MessageID(column: record.id ?? record.deleted)
+        guard let hash, try history.hasRead(hash) else {
+            try add(record, hash, to: chat)
+            return true
+        }
+        let sql: String = "SELECT id FROM message WHERE hash = ? AND +conversation = ? AND author = ? AND body IS NOT ?"
+        let deleted: Data = try History.json(RoostClient.Message.Body.deleted)
+        return try !history.numbers(sql, [hash.data, chat, author, deleted]).isEmpty
     }
 
     private func add(_ record: BackupFormat.Record, _ hash: MessageID?, to chat: String) throws {

@@ -29,7 +29,10 @@ struct BackupState: Codable {
     var absorbed: [String] = []
     var apps: [String: Data] = [:]
 
-    var isUnfinished: Bool { unsaved?.isSubset(of: attachments) == false }
+    /// Whether another round is due without a change. After one in which all uploads were refused, it is not.
+    func goesOn(after before: BackupState) -> Bool {
+        unsaved?.isSubset(of: attachments) == false && attachments != before.attachments
+    }
 }
 
 /// When the client saves its backup by itself.

@@ -41,8 +41,9 @@ extension RoostClient {
             wakeWaiters()
         }
         do {
+            let before: BackupState = try backupState()
             try await writeBackup(for: code, checkingFiles: checkingFiles)
-            backupSchedule.changes = try backupState().isUnfinished ? nil : changes + 1
+            backupSchedule.changes = try backupState().goesOn(after: before) ? nil : changes + 1
         } catch let failure as TransferFailure {
             throw .transferFailed(reason: "cannot save the backup: \(failure)")
         } catch let refusal as Refused {
