@@ -362,6 +362,16 @@ def test_a_backup_takes_expired_files_from_their_copies_and_says_what_it_lacks(f
     assert family.save(family.chat("bob-new", "/to alice", "/history", registers=False), "old") == old.read_bytes()
 
 
+def test_a_file_without_room_does_not_keep_a_smaller_one_out_of_the_backup(family):
+    bob = family.join("bob")
+    family.join("alice", "/to bob", f"/send {family.file('old')}")
+    family.expire("alice", *family.keeps("bob", 1))
+    family.join("carol", "/to bob", f"/send {family.file('large', 1_200_000)}")
+    family.keeps("bob", 2)
+    leave(bob)
+    assert "Your backup lacks 1 file" in family.run("bob", "recovery", "new")
+
+
 @pytest.mark.parametrize("limit", ["--media-file-mib", "--media-mib-per-day"])
 def test_a_refused_file_does_not_keep_older_ones_out_of_the_backup(family, limit):
     bob = family.join("bob")

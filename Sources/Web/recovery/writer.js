@@ -185,25 +185,28 @@ export class Writer {
         const open = [...files].reverse().filter((id) => !known.has(id));
         /** @type {Record<"tried" | "lost" | "unkept", string[]>} */
         const { tried, lost, unkept } = { tried: [], lost: [], unkept: [] };
-        let [uploads, isFull] = [0, false];
+        let [uploads, refusedSize] = [0, Infinity];
+        const noteFull = async (/** @type {string[]} */ ids) => {
+            unkept.push(...ids);
+            for (const id of ids) refusedSize = Math.min(refusedSize, (await this.#fileOf(id))?.size ?? Infinity);
+        };
         for (const some of inParts(open, 100)) {
             const { missing, full } = await this.#send("attachments", some);
             const back = [];
-            unkept.push(...full);
-            isFull ||= full.length > 0;
+            await noteFull(full);
             for (const id of missing) {
-                const [entry] = await this.#database.entriesWith(bytesOfId(id));
-                const copy = entry?.file && await copyOf(this.#database, entry.file);
-                // A full backup would refuse it after its upload.
-                if (copy && !isFull && await this.#uploadCopy(id, copy)) back.push(id);
+                const file = await this.#fileOf(id);
+                const copy = file && await copyOf(this.#database, file);
+                // The backup would refuse it after its upload. A smaller one may still fit.
+                if (copy && file.size < refusedSize && await this.#uploadCopy(id, copy)) back.push(id);
                 else (copy ? unkept : lost).push(id);
             }
             const second = await this.#send("attachments", back);
-            unkept.push(...second.full, ...second.missing);
-            isFull ||= second.full.length > 0;
+            unkept.push(...second.missing);
+            await noteFull(second.full);
             tried.push(...some);
             uploads += back.length;
-            if (uploads >= copiesMax && !isFull) break;
+            if (uploads >= copiesMax && refusedSize === Infinity) break;
         }
         const isNeeded = (/** @type {string} */ id) => files.has(id);
         Object.assign(this.state, {
@@ -211,6 +214,11 @@ export class Writer {
             leftOut: [...leftOut, ...lost, ...unkept].filter(isNeeded),
             unsaved: [...unsaved, ...unkept].filter(isNeeded),
         });
+    }
+
+    /** @param {string} id @returns {Promise<import("../history/body.js").NamedFile | undefined>} */
+    async #fileOf(id) {
+        return (await this.#database.entriesWith(bytesOfId(id)))[0]?.file;
     }
 
     /** @param {string} id @param {Blob} copy */

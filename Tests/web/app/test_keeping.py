@@ -324,6 +324,16 @@ def test_a_full_backup_is_told_before_at_the_logout_and_after_a_recovery(start_c
     new.see("dialog", "14 messages are back")
 
 
+def test_a_file_without_room_does_not_keep_a_smaller_one_out_of_the_backup(start_cluster, world_of):
+    world = world_of(start_cluster(1, options=["--media-backup-mib", "1"], slots=8))
+    mira, jonas = world.person("mira"), world.person("jonas")
+    years.fill(mira, [jonas.name], 2, 1)
+    years.rest(mira)
+    years.expire(world, mira)
+    years.fill(mira, [jonas.name], 2, 1, 1_200_000, start=2)
+    make_code(mira, "1 file is not in your backup")
+
+
 def test_a_backup_and_a_recovery_go_on_after_a_break_and_follow_changes(world):
     mira, jonas = world.pair()
     years.fill(mira, [jonas.name], 8000, 160, 10)

@@ -4,6 +4,21 @@ from .test_joining import operate
 from .test_recovery import link
 
 
+def test_a_former_holders_words_do_not_stand_under_the_next_ones_name(world):
+    mira, former = world.person("mira"), world.person("sam")
+    group = mira.make_group("Team", former)
+    former.open_chat(group)
+    former.tell(mira, "Soup?")
+    former.page.goto("about:blank")
+    for verb in "delete", "release":
+        operate(world, "user", verb, former.name, "--yes")
+    holder = world.visit(former.name).sign_up()
+    holder.api("PATCH", "me", {"displayName": "Karl"})
+    mira.page.evaluate("(name) => document.querySelector('.app').home.refresh(name)", holder.name)
+    mira.see(".msg .who", "Deleted account")
+    mira.see_no(".log", "Karl")
+
+
 def test_only_direct_messages_to_the_new_holder_wait(world):
     mira, former = world.person("mira"), world.person("sam")
     mira.open_chat(former.name)

@@ -18,10 +18,12 @@ enum BackupAttachments {
         let open: [String] = files.reversed().filter { seen.insert($0).inserted }
         let first: Unkept = try await keep(open)
         var (unsaved, lost): (Set<String>, Set<String>) = (Set(first.full), Set(first.missing.filter { !hasCopy($0) }))
-        var (waiting, uploads, isFull): (Set<String>, Int, Bool) = ([], 0, !first.full.isEmpty)
+        var (waiting, uploads): (Set<String>, Int) = ([], 0)
+        var refusedSize: Int = try first.full.map { try size(of: $0, client) }.min() ?? .max
         for name in first.missing where !lost.contains(name) {
-            // A full backup would refuse a file after its upload.
-            if isFull {
+            // The backup would refuse it after its upload. A smaller one may still fit.
+            let bytes: Int = try size(of: name, client)
+            if bytes >= refusedSize {
                 unsaved.insert(name)
                 continue
             }
@@ -35,7 +37,7 @@ enum BackupAttachments {
                     let second: Unkept = try await keep([name])
                     waiting.formUnion(second.missing)
                     unsaved.formUnion(second.full)
-                    isFull = !second.full.isEmpty
+                    if !second.full.isEmpty { refusedSize = bytes }
                 } else if hasCopy(name) {
                     unsaved.insert(name)
                 } else {
@@ -54,8 +56,17 @@ enum BackupAttachments {
         return next
     }
 
+    private static func file(named name: String, _ client: isolated RoostClient) throws -> SharedFile? {
+        guard let id = FileID(name) else { return nil }
+        return try client.read { try FileLedger($0).file(id) }
+    }
+
+    private static func size(of name: String, _ client: isolated RoostClient) throws -> Int {
+        try file(named: name, client).map { Int(clamping: $0.size) } ?? .max - 1
+    }
+
     private static func upload(_ name: String, _ client: isolated RoostClient) async throws -> Bool {
-        guard let id = FileID(name), let file = try client.read({ try FileLedger($0).file(id) }) else { return false }
+        guard let file = try file(named: name, client) else { return false }
         return try await FileSupplier.upload(file, days: 1, client)
     }
 }

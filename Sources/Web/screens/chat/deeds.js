@@ -71,7 +71,8 @@ const copyText = (text) => copy(text).then(() => true, () => {
 /** @param {Home} home @param {Entry[]} entries The words of several people get their names. */
 function textOf(home, entries) {
     const isTalk = entries.some(({ author }) => author !== entries[0].author);
-    return entries.map(({ author, text }) => (isTalk ? `${home.titleOf(author)}: ${text}` : text)).join("\n");
+    return entries.map(({ author, atMs, text }) => (isTalk ? `${home.titleOf(author, atMs)}: ${text}` : text))
+        .join("\n");
 }
 
 /**

@@ -122,23 +122,25 @@ const isRun = (home, a, b) =>
 function messageItem(home, entry, { isFirst, endsRun, isLastOwn, find }) {
     const isMine = entry.author === home.user;
     const answered = entry.answers && find(entry.answers);
-    const nameOf = (/** @type {string} */ user) => (user === home.user ? t("You") : home.titleOf(user));
+    /** @param {string} user @param {number} [atMs] */
+    const nameOf = (user, atMs) => (user === home.user ? t("You") : home.titleOf(user, atMs));
     const poll = pollOf(home, entry);
     return {
         ...extrasOf(entry), chat: entry.chat, mentions: mentionsOf(home, entry),
         poll, canVote: poll && isSent(home, entry) && home.reaches(entry.chat),
-        key: `${entry.key}`, type: entry.type, isMine, isFirst, author: entry.author, speaker: nameOf(entry.author),
-        title: home.titleOf(entry.author),
+        key: `${entry.key}`, type: entry.type, isMine, isFirst, author: entry.author,
+        speaker: nameOf(entry.author, entry.atMs), title: home.titleOf(entry.author, entry.atMs),
         text: entry.type === "text" ? entry.text : preview(home, entry),
         time: clock(entry.atMs), isEdited: entry.isEdited ?? false, isForwarded: entry.isForwarded ?? false,
         lifetimeS: entry.lifetimeS ?? 0, tick: tickOf(home, entry), trouble: isMine ? troubleOf(home, entry) : "",
         readers: isMine && isLastOwn && isGroup(entry.chat) ? readersOf(home, entry) : "",
         quote: answered && {
-            speaker: nameOf(answered.author), text: preview(home, answered), key: answered.key,
+            speaker: nameOf(answered.author, answered.atMs), text: preview(home, answered), key: answered.key,
             picture: !answered.isFolded && isTile(answered.file) && answered.file?.preview,
         },
         reactions: reactionsOf(entry, poll?.voters).map(({ text, users }) => ({
-            text, count: users.length, isMine: users.includes(home.user), names: users.map(nameOf).join(", "),
+            text, count: users.length, isMine: users.includes(home.user),
+            names: users.map((user) => nameOf(user)).join(", "),
         })),
         isInGroup: isGroup(entry.chat) && !isMine, endsRun,
         isStarred: isChosen(home.chats.get(entry.chat), "star", entry.message),

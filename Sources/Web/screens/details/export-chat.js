@@ -89,14 +89,17 @@ function linesOf(home, entries, paths) {
 function lineOf(home, entry, answered, path) {
     const { type, text, file, author, reactions = {} } = entry;
     const marks = [
-        answered && t("Answers {name}: {text}",
-            { name: home.titleOf(answered.author), text: [...preview(home, answered)].slice(0, quotedMax).join("") }),
+        answered && t("Answers {name}: {text}", {
+            name: home.titleOf(answered.author, answered.atMs),
+            text: [...preview(home, answered)].slice(0, quotedMax).join(""),
+        }),
         entry.isForwarded && t("Forwarded"), entry.isEdited && t("Edited"),
         author === home.user && troubleOf(home, entry),
         ...Object.entries(reactions).map(([user, reaction]) => `${reaction} ${home.titleOf(user)}`),
     ].flatMap((mark) => (mark ? ` [${mark}]` : [])).join("");
     const body = type === "text" && !file ? text : `<${path || file?.name || preview(home, entry)}>`;
-    const words = isLine(home, entry) ? `* ${preview(home, entry)}` : `${home.titleOf(author)}: ${body}${marks}`;
+    const words = isLine(home, entry) ? `* ${preview(home, entry)}`
+        : `${home.titleOf(author, entry.atMs)}: ${body}${marks}`;
     // Sweden writes the local time as 2030-12-31 23:59:59.
     const time = new Date(entry.atMs).toLocaleString("sv-SE");
     // The bar keeps a further line from posing as a message, or as a formula in a spreadsheet.

@@ -2,6 +2,7 @@ import { Api, Refusal } from "../../api/api.js";
 import { localStore } from "../../history/local-store.js";
 import { ticks } from "../../history/ticks.js";
 import { isBarred } from "../../history/writers.js";
+import { t } from "../../languages/text.js";
 import { openClient } from "../../session/client.js";
 import { Names } from "../../wording/names.js";
 import { reasonOf } from "../../wording/words.js";
@@ -214,9 +215,11 @@ export class Home extends EventTarget {
      * The name that a person has chosen, or that of a group.
      *
      * @param {string} name
+     * @param {number} [atMs] When the person has acted. The name may have had another holder then.
      */
-    titleOf(name) {
+    titleOf(name, atMs = Infinity) {
         this.#meet(name);
+        if (atMs < (this.known.get(name)?.releasedAtMs ?? 0)) return t("Deleted account");
         this.#names ??= new Names(this.known);
         return this.#names.titleOf(name);
     }

@@ -34,9 +34,9 @@ export function isLine(home, entry) {
  * @param {Entry} entry
  */
 function eventSentence(home, { chat, author, note, event = { event: note }, atMs }) {
-    const whom = (/** @type {string} */ user) => (user === home.user ? t("you") : isolate(home.titleOf(user)));
+    const whom = (/** @type {string} */ user) => (user === home.user ? t("you") : isolate(home.titleOf(user, atMs)));
     const isOwn = (event.by ?? author) === home.user;
-    const name = home.titleOf(event.by ?? author);
+    const name = home.titleOf(event.by ?? author, atMs);
     const members = list(Array.isArray(event.members) ? event.members.map(String).map(whom) : []);
     const title = `${event.name}`;
     // Some languages put "you" into the verb.
@@ -150,7 +150,7 @@ export function preview(home, entry) {
     const isOwn = entry.author === home.user;
     if (isCall(entry)) return callLine(entry, home.client.now());
     if (isLine(home, entry)) return eventSentence(home, entry);
-    const name = home.titleOf(entry.author);
+    const name = home.titleOf(entry.author, entry.atMs);
     if (entry.isFolded) return t("{name} wrote although only admins may", { name });
     const poll = readPoll(entry.text);
     if (poll) return t("Poll: {question}", { question: poll.question });

@@ -114,7 +114,8 @@ export class Search extends Pane {
         const messages = this.#found.map((entry) => ({
             key: `${entry.key}`, name: entry.chat, title: home.titleOf(entry.chat),
             time: listTime(entry.atMs, home.client.now()),
-            speaker: entry.author === home.user ? t("You") : home.titleOf(entry.author), text: preview(home, entry),
+            speaker: entry.author === home.user ? t("You") : home.titleOf(entry.author, entry.atMs),
+            text: preview(home, entry),
         }));
         follow(this.#chats, chats, (item) => this.#row(item));
         follow(this.#messages, messages, (item) => this.#row(item));
