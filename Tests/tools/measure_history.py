@@ -1,6 +1,7 @@
 """Measures what a long history costs the browser client: 100,000 messages against 10,000, 3 % of them photos of 300 KB.
 On day 62 it changes the phone, loses the new one and recovers, and compares every message and file. It needs about
-6 GB of disk. Exits with 1 if a ratio misses its target.
+6 GB of disk, and over an hour: a node takes two requests a second that change something. Exits with 1 if a ratio misses
+its target.
 """
 
 import contextlib
@@ -13,7 +14,7 @@ from released.samples.clock import Clock
 from web.app import years
 from web.app.world import PHONE, World, argument_parser, nodes, same
 
-SECONDS = 1800
+SECONDS = 7200
 TARGETS = {
     "backup after one message, CPU s": 2, "first results of a typed search, CPU s": 2,
     "opening the oldest result, CPU s": 2, "transfer, old phone, peak MB": 1.3, "transfer, new phone, peak MB": 1.3,
@@ -77,7 +78,7 @@ def search_costs(world, tab):
     return typed, cpu_of(world, "third", open_oldest)
 
 
-def play(world, count):
+def play(world, count, photos):
     def phone(profile, script=None):
         tab = world.visit(profile, on_disk=True, script=script, **PHONE)
         tab.name = "mira"
@@ -86,10 +87,10 @@ def play(world, count):
     old = phone("old").sign_up()
     chats = [world.person(f"friend{n}").name for n in range(5)]
     world.close_browsers(keep=1)
-    years.fill(old, chats, count, count * 3 // 100, 300_000)
+    years.fill(old, chats, count, photos, 300_000)
     rest(old)
     history = years.summary(old)
-    same(history[:2], [count, count * 3 // 100])
+    same(history[:2], [count, photos])
     file = years.act(old, years.IDS)[0]
     world.close_browsers()
 
@@ -128,13 +129,15 @@ def play(world, count):
     return figures | dict(zip(TARGETS, map(statistics.median, [backups[1:], typed, opened]), strict=False))
 
 
-options = argument_parser(__doc__).parse_args()
+parser = argument_parser(__doc__)
+parser.add_argument("--photos", type=int, default=3000, help="of the long history; the short one has a tenth")
+options = parser.parse_args()
 results = []
 for size in 10_000, 100_000:
     print(f"{size:,} messages", flush=True)
     with World(options) as place:
         place.start(1, options=["--media-backup-mib", "2048", "--clock-jump-wait-seconds", "0"], slots=64)
-        results.append(play(place, size))
+        results.append(play(place, size, options.photos * size // 100_000))
         same(place.page_errors(), [])
 for name, target in TARGETS.items():
     small, large = (result[name] for result in results)

@@ -62,7 +62,7 @@ enum BackupAttachments {
     }
 
     private static func size(of name: String, _ client: isolated RoostClient) throws -> Int {
-        try file(named: name, client).map { Int(clamping: $0.size) } ?? .max - 1
+        try file(named: name, client)?.layout.size ?? FileLayout.sizeMax
     }
 
     private static func upload(_ name: String, _ client: isolated RoostClient) async throws -> Bool {
