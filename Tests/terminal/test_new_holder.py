@@ -127,3 +127,22 @@ def test_a_history_that_comes_after_the_new_holders_keys_holds_messages(node, pe
     chat = person("bob", node, registers=False)
     chat.enter("/safety sam", "/to sam", "payslip")
     expect_hold(chat, holder, "payslip")
+
+
+def test_the_former_holders_messages_are_marked(node, person, stack, tmp_path):
+    former, bob = Device("sam", node, tmp_path / "former", stack), Device("bob", node, tmp_path, stack)
+    former.roost("send", "bob", "before")
+    bob.texts(1)
+    bob.roost("send", "sam", "hello")
+    give_out_again(node, "sam")
+    holder, chat = ready(person("sam", node)), person("bob", node, registers=False)
+    chat.enter("/to sam", "welcome")
+    chat.prints(WARNING)
+    chat.trust("sam")
+    holder.prints("welcome")
+    holder.enter("/to bob", "after")
+    chat.prints("sam> after")
+    chat.enter("/history", f"/export {tmp_path / 'export'}")
+    chat.prints("0 of 0 files")
+    for text in chat.output.read_text(), (tmp_path / "export/chat.txt").read_text():
+        assert " sam (deleted account): before" in text and " sam: after" in text

@@ -54,7 +54,7 @@ public struct ChatExport: Equatable, Sendable {
                 body = path.map { "<files/\(URL(fileURLWithPath: $0).lastPathComponent)>" } ?? "<missing: \(body)>"
             }
             let quoted: Message? = try message.replyTo.flatMap { try client.message($0) }
-            try text.write(contentsOf: Data(line(of: message, body, quoted).utf8))
+            try text.write(contentsOf: Data(line(of: message, body, quoted, client).utf8))
             export.messages += 1
         }
         try text.synchronize()
@@ -77,10 +77,12 @@ public struct ChatExport: Equatable, Sendable {
         return path
     }
 
-    private static func line(of message: Message, _ body: String, _ quoted: Message?) -> String {
+    private static func line(of message: Message, _ body: String, _ quoted: Message?, _ client: isolated RoostClient)
+        -> String
+    {
         var marks: [String] = []
         if let quoted, quoted.lifetimeSeconds == 0 {
-            marks.append("answers \(quoted.author): \(quoted.text.prefix(quotedMax))")
+            marks.append("answers \(AuthorName.of(quoted, in: client)): \(quoted.text.prefix(quotedMax))")
         }
         if message.isForwarded { marks.append("forwarded") }
         if message.isEdited { marks.append("edited") }
@@ -93,7 +95,8 @@ public struct ChatExport: Equatable, Sendable {
             default: false
             }
         let time: String = Date.ISO8601FormatStyle(dateTimeSeparator: .space, timeZone: .current).format(message.time)
-        let words: String = (isWritten ? "\(message.author): " : "* ") + body + marks.map { " [\($0)]" }.joined()
+        let head: String = isWritten ? "\(AuthorName.of(message, in: client)): " : "* "
+        let words: String = head + body + marks.map { " [\($0)]" }.joined()
         // The bar keeps a further line from posing as a message.
         let lines: [String] = words.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { line in
             let shown: [Unicode.Scalar] = line.unicodeScalars.map {

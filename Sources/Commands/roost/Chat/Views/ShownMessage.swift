@@ -10,13 +10,17 @@ struct ShownMessage {
     var quoted: RoostClient.Message?
     /// The name of the other person or of the group.
     private let title: String
+    private let author: String
+    private var quotedAuthor: String = ""
 
     private static let quoteLengthMax = 40
 
     init(_ message: RoostClient.Message, of client: RoostClient) async throws {
         self.message = message
         title = try await client.conversation(message.conversation).title
+        author = await AuthorName.of(message, in: client)
         if let id = message.replyTo { quoted = try await client.message(id) }
+        if let quoted { quotedAuthor = await AuthorName.of(quoted, in: client) }
     }
 
     /// The line for scripts.
@@ -44,7 +48,7 @@ struct ShownMessage {
             || [.changeLost, .notSentAgain, .blocked, .groupGone].contains { $0 == message.note }
     }
 
-    private var sender: String { message.conversation.hasPrefix("~") ? "\(message.author)@\(title)" : message.author }
+    private var sender: String { message.conversation.hasPrefix("~") ? "\(author)@\(title)" : author }
 
     private var mark: String {
         switch message.status {
@@ -69,7 +73,7 @@ struct ShownMessage {
         if message.isForwarded { parts.append("(forwarded)") }
         if let quoted {
             let more = quoted.text.count > Self.quoteLengthMax ? "…" : ""
-            parts.append("(re \(quoted.author): “\(quoted.text.prefix(Self.quoteLengthMax))\(more)”)")
+            parts.append("(re \(quotedAuthor): “\(quoted.text.prefix(Self.quoteLengthMax))\(more)”)")
         }
         if message.isEdited { parts.append("(edited)") }
         if message.note == .notFromAdmin { parts.append("(not an admin, though only admins may write here)") }
