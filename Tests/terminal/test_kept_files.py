@@ -426,3 +426,13 @@ def test_an_admin_deletes_the_file_of_a_member_for_everybody(family):
         chat.prints("deleted by an admin")
         family.keeps(name, 0)
     wait_for("the end of the file", lambda: not nodes.copies([family.node], copy.name))
+
+
+def test_an_admin_cannot_delete_the_line_about_disappearing_messages(family):
+    bob, alice = family.join("bob"), family.join("alice", "/group hens bob", "Welcome")
+    bob.prints("Welcome")
+    bob.enter("/to hens", "/disappear 1h")
+    alice.prints("new messages disappear")
+    [[line]] = execute(family, "alice", "SELECT max(id) FROM message")
+    alice.enter(f"/delete-for-all #{line}")
+    assert find(alice, "(can delete only the messages|deleted by an admin)") == "can delete only the messages"

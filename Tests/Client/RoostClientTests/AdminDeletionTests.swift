@@ -60,6 +60,20 @@ struct AdminDeletionTests {
         #expect(try lines() == ["spam", "direct"])
     }
 
+    @Test func `it leaves the line about disappearing messages`() throws {
+        try delete(try history.receive(.lifetime(60), in: group))
+        try decide()
+        #expect(try lines() == ["new messages disappear after 60 s"])
+    }
+
+    @Test(arguments: [47, 49])
+    func `after a restore, an own one can be too late`(hours: Int64) throws {
+        let deletion: Content = .deletion(try history.receive(.text("spam"), in: group), author: "bob")
+        history.now += hours * 3_600_000
+        let isLate: Bool = try history.run { try Resends($0).isLate(deletion, 0...history.now) }
+        #expect(isLate == (hours > 48))
+    }
+
     @Test func `it covers a late message, a waiting one, and one that its author has deleted`() throws {
         let (late, waiting): (MessageID, MessageID) = (.random(), .random())
         try history.run { try $0.receive(entry: .waiting, hash: waiting, history.arrival(in: group)) }

@@ -41,7 +41,7 @@ package struct AdminDeletions {
 
     /// Queues this person's deletion. It takes effect here as it does for the readers, after it was sent.
     func write(of id: RoostClient.Message.ID) throws {
-        guard let message = try history.message(id), message.conversation.hasPrefix("~"),
+        guard let message = try history.message(id), message.conversation.hasPrefix("~"), try !isSetting(id),
             try !history.rows("SELECT 1 FROM message WHERE id = ? AND hash IS NOT NULL", [id]).isEmpty
         else { throw RoostClient.Failure.invalid(reason: "an admin can delete only the messages of a group") }
         guard message.time >= Date(milliseconds: try history.nodeTime - AdminDeletions.windowMs) else {
@@ -84,11 +84,16 @@ package struct AdminDeletions {
             return try history.keep(deletion, of: target, by: claim.author, in: claim.group, at: claim.time)
         }
         let id: Message.ID = row[0]
-        guard claim.time - (row[1] as Int64) <= AdminDeletions.windowMs else { return }
+        guard claim.time - (row[1] as Int64) <= AdminDeletions.windowMs, try !isSetting(id) else { return }
         // The line may only keep the place of the message, which then must not come.
         try history.run("INSERT OR IGNORE INTO payload VALUES (?, ?)", [claim.target, id])
         try history.apply(deletion, to: id, by: claim.author, at: claim.time)
         try history.report(id, as: RoostClient.Event.changed)
+    }
+
+    /// The line about disappearing messages has a payload too, but all members must see it.
+    private func isSetting(_ id: Message.ID) throws -> Bool {
+        if case .lifetimeChanged = try history.message(id)?.body { true } else { false }
     }
 
     func mark(_ id: RoostClient.Message.ID) throws {

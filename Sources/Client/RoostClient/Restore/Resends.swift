@@ -128,23 +128,25 @@ package struct Resends {
     }
 
     /// Whether readers who have the target from its first turn refuse a change by now.
-    private func isLate(_ content: Content, _ doubted: ClosedRange<Int64>) throws -> Bool {
-        switch content {
-        case .edit(let target, _), .deletion(let target, _):
-            guard let row = try row(target), let window = content.changeTimeMilliseconds else { return false }
-            let time: Int64 = row["time"]
-            let isLostToo: Bool = row["status"] as Int? == Resends.sent && doubted.contains(time)
-            return try !isLostToo && history.nodeTime - Int64(window) > time
-        default: return false
-        }
+    package func isLate(_ content: Content, _ doubted: ClosedRange<Int64>) throws -> Bool {
+        let target: Row? =
+            switch content {
+            case .edit(let hash, _): try row(hash)
+            case .deletion(let hash, let author): try row(hash, by: author)
+            default: nil
+            }
+        guard let target, let window = content.changeTimeMilliseconds else { return false }
+        let time: Int64 = target["time"]
+        let isLostToo: Bool = target["status"] as Int? == Resends.sent && doubted.contains(time)
+        return try !isLostToo && history.nodeTime - Int64(window) > time
     }
 
-    private func row(_ hash: MessageID) throws -> Row? {
+    private func row(_ hash: MessageID, by author: String? = nil) throws -> Row? {
         let sql: String = """
             SELECT id, status, time, \(DeletedReaders.hasLoss(.accountDeleted)) AS lacksReader FROM message
             WHERE hash = ? AND author = ?
             """
-        return try history.rows(sql, [hash.data, history.user]).first
+        return try history.rows(sql, [hash.data, author ?? history.user]).first
     }
 
     func hasOneTick(before time: Int64) throws -> Bool {
