@@ -49,12 +49,37 @@ struct TransferredRecordTests {
         #expect(try new.texts().sorted() == ["alice erased the conversation", "later"])
     }
 
-    @Test func `the other person's erasure keeps out only what it has removed here, and that is told`() throws {
-        try old.receive(.text("kept"))
+    @Test func `so does the other person's erasure`() throws {
+        try old.receive(.text("erased"))
         try new.receive(.text("removed"), hash: try old.receive(.text("removed")))
+        try old.receive(.text("later"), minute: 2)
         try new.receive(.erasure(), minute: 1)
-        #expect(try take(records()) == [2, 1])
-        #expect(try new.texts().sorted() == ["bob erased the conversation", "kept"])
+        #expect(try take(records()) == [3, 2])
+        #expect(try new.texts().sorted() == ["bob erased the conversation", "later"])
+    }
+
+    @Test func `a text without an id is added once`() throws {
+        let json: String = #"""
+            [{"chat": "bob", "author": "bob", "atMs": 1, "content": "eyJ0ZXh0IjoibTEiLCJ0eXBlIjoidGV4dCJ9"},
+            {"chat": "bob", "author": "bob", "atMs": 1, "content": "eyJ0ZXh0IjoibTIiLCJ0eXBlIjoidGV4dCJ9"}]
+            """#
+        for _ in 0..<2 { #expect(try take(JSONDecoder().decode(Records.self, from: Data(json.utf8))) == [2, 0]) }
+        #expect(try new.texts() == ["m1", "m2"])
+    }
+
+    @Test func `the lines of two devices of the first release stay apart, and come back as the same`() throws {
+        for (device, text, time) in [(old, "egg", 1), (new, "hen", 2)] {
+            let json: String = #"""
+                {"session": {"outbound": [], "inbound": []},
+                "lines": [{"kind": {"received": {}}, "peer": "bob", "text": "\#(text)", "time": \#(time)}]}
+                """#
+            try device.run { try $0.take(JSONDecoder().decode(FormerState.self, from: Data(json.utf8))) }
+        }
+        #expect(try take(records()) == [1, 0])
+        let both: Records = try new.run { try BackupRecords($0).page(after: 0).compactMap(\.record) }
+        #expect(BackupFormat.merge([both]).count == 2)
+        try old.run { try TransferredRecords($0).take(both) }
+        #expect(try old.texts() == ["egg", "hen"])
     }
 
     @Test func `one that cannot be stored does not count`() throws {

@@ -2,7 +2,7 @@ import Foundation
 import RoostCore
 
 /// The JSON file in which the terminal of release 0.1 kept one device.
-struct FormerState: Decodable {
+package struct FormerState: Decodable {
     struct Credentials: Decodable {
         let device: String
         let token: String
@@ -93,4 +93,12 @@ struct FormerState: Decodable {
     let lifetimes: [String: UInt32]?
 
     var device: DeviceID? { credentials.flatMap { DeviceID($0.device) } }
+
+    /// Where `isGroup` is unknown, a group comes first, as it did for `/to`.
+    func conversation(called title: String, isGroup: Bool?) -> String? {
+        guard isGroup != false else { return title }
+        if Address(title)?.isGroup == true { return title }
+        if let group = groups?.filter({ $0.value == title }).keys.min() { return group }
+        return isGroup == nil ? UserName(title)?.text : nil
+    }
 }

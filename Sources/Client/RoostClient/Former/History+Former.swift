@@ -22,7 +22,7 @@ extension History {
         return true
     }
 
-    func take(_ former: FormerState) throws {
+    package func take(_ former: FormerState) throws {
         let groups = (former.groups ?? [:]).sorted { $0.key < $1.key }
         try setValue(groups.map(\.key), named: History.formerGroupsName)
         for (group, name) in groups { try setTitle(name, of: group) }
@@ -79,10 +79,12 @@ extension History {
         }
         let end = line.endsAt.map(History.milliseconds)
         guard end ?? .max > now else { return }
-        let known = address ?? History.conversation(called: title, isGroup: isGroup, in: former)
+        let known = address ?? former.conversation(called: title, isGroup: isGroup)
         // The file does not say which group had a name before it was renamed.
         let (conversation, text) = known.map { ($0, line.text) } ?? (author, "(in \(title)) \(line.text)")
         let time = History.milliseconds(line.time)
+        // Other devices of the account have lines at the same index.
+        let hash: Data = MessageID(unencrypted: Array("line \(index) \(time)".utf8)).data
         try addConversation(conversation)
         try run(
             """
@@ -92,18 +94,11 @@ extension History {
             VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
             """,
             [
-                conversation, author, time, MessageID(unencrypted: Array("line \(index)".utf8)).data, Data(text.utf8),
+                conversation, author, time, hash, Data(text.utf8),
                 end.map { UInt32(clamping: max(1, ($0 - time + 500) / 1000)) } ?? 0, end, status?.rawValue, failure,
                 isLocal, origin?.stream, origin.map { Int64(remote: $0.number) },
             ])
-    }
-
-    /// Where `isGroup` is unknown, a group comes first, as it did for `/to`.
-    private static func conversation(called title: String, isGroup: Bool?, in former: FormerState) -> String? {
-        guard isGroup != false else { return title }
-        if Address(title)?.isGroup == true { return title }
-        if let group = former.groups?.filter({ $0.value == title }).keys.min() { return group }
-        return isGroup == nil ? UserName(title)?.text : nil
+        try run("INSERT OR IGNORE INTO payload VALUES (?, ?)", [hash, db.lastInsertedRowID])
     }
 
     /// The message leaves encrypted, on a new stream. If the nodes had it but could not say so, it arrives twice.

@@ -31,7 +31,7 @@ extension History {
         case .erasure(let limit):
             guard Address(arrival.conversation)?.isGroup == false else { return }
             let end: Int64 = min(arrival.time, Int64(remote: limit ?? UInt64.max))
-            if arrival.author == user { try TransferredRecords(self).noteErasure(of: arrival.conversation, upTo: end) }
+            try TransferredRecords(self).noteErasure(of: arrival.conversation, upTo: end)
             try erase(arrival.conversation, upTo: end)
         case .lifetime(let seconds): try setLifetime(seconds, in: arrival.conversation, changedAt: arrival.time)
         case .text where hash.isOfUnencrypted: break

@@ -3,7 +3,7 @@ import GRDB
 import RoostCore
 import RoostEncryption
 
-/// Adds the records of another own device as read. What was deleted here, or erased by this account, stays away.
+/// Adds the records of another own device as read. What was deleted or erased here stays away.
 package struct TransferredRecords {
     package struct Count: Equatable {
         /// Those that are here, or were deleted.
@@ -16,7 +16,7 @@ package struct TransferredRecords {
 
     package init(_ history: History) { self.history = history }
 
-    /// Call it for an erasure of this account, before it has a line.
+    /// Call it for each erasure that this device obeys, before it has a line.
     func noteErasure(of chat: String, upTo time: Int64) throws {
         try history.setValue(max(time, try erasedUpTo(in: chat)), named: "erased \(chat)")
     }
@@ -24,11 +24,9 @@ package struct TransferredRecords {
     /// Release 0.7 has kept only the line of an erasure.
     private func erasedUpTo(in chat: String) throws -> Int64 {
         if let time = try history.value(Int64.self, named: "erased \(chat)") { return time }
-        let sql: String = """
-            SELECT max(time) FROM message WHERE conversation = ? AND author = ? AND body = ? AND hash IS NOT NULL
-            """
+        let sql: String = "SELECT max(time) FROM message WHERE conversation = ? AND body = ? AND hash IS NOT NULL"
         let erased: Data = try History.json(RoostClient.Message.Body.erased)
-        return try history.numbers(sql, [chat, history.user, erased]).first ?? -1
+        return try history.numbers(sql, [chat, erased]).first ?? -1
     }
 
     package func take(_ records: [BackupFormat.Record]) throws -> Count {

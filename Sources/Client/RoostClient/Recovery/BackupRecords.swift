@@ -151,9 +151,14 @@ package struct BackupRecords {
         let place: StatementArguments = [chat, author, time, entry.note?.rawValue]
         let twin: String = """
             SELECT 1 FROM message WHERE conversation = ? AND author = ? AND time = ? AND note IS ?
-            AND (lifetime > 0 OR body = ? OR hash = ?)
+            AND (lifetime > 0 OR body = ? OR hash = ? OR text = ?)
             """
-        if record.id == nil, try !history.rows(twin, place + [History.json(entry.body), record.had]).isEmpty { return }
+        // Release 0.7 has noted no payload for the lines that it has taken over from release 0.1.
+        if MessageID(column: record.id)?.isOfUnencrypted != false {
+            let text: Data? = if case .text(let words) = entry.body, record.id == nil { Data(words.utf8) } else { nil }
+            let same: StatementArguments = [try History.json(entry.body), record.id ?? record.had, text]
+            guard try history.rows(twin, place + same).isEmpty else { return }
+        }
         let isOwn: Bool = author == history.user && entry.body != .unknown
         let loss: Message.Loss? = isOwn ? record.loss : nil
         let tick: Message.Status = BackupRecords.marks[record.mark ?? ""] ?? .sent
