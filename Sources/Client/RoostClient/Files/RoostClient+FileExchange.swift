@@ -53,8 +53,7 @@ extension RoostClient {
                 if let batch = file.copy?.batch { try step.history.add(message.id, toBatch: batch) }
                 report(Transfer(file, .sent(message.id)), in: step)
             case .request(let wanted):
-                try post(.fileRequest(wanted.file.id), to: Self.address(wanted.author), in: step)
-                try FileWishes.askOwnDevices(for: [wanted.file.id], of: self, in: step)
+                try FileWishes.ask(senderOf: wanted, of: self, in: step)
                 report(Transfer(wanted), in: step)
                 step.afterCommit { FileSenders.watch(for: self) }
             case .answer(let id, let reader, let isThere):
@@ -66,8 +65,9 @@ extension RoostClient {
             case .findReaders(let message): step.afterCommit { _ = Task { try await self.findReaders(of: message) } }
             case .tell(let notice):
                 try keep(notice, in: step.history)
-                if let file = notice.missedFile { try FileWishes.askAround(for: file, of: self, in: step) }
-                report(Transfer(notice), in: step)
+                var hope: String = ""
+                if let file = notice.missedFile { hope = try FileWishes.askAround(for: file, of: self, in: step) }
+                report(Transfer(notice, hope: hope), in: step)
             }
         }
     }
@@ -117,14 +117,14 @@ extension RoostClient {
 }
 
 extension RoostClient.Transfer {
-    fileprivate init(_ notice: FileExchange.Notice) {
+    fileprivate init(_ notice: FileExchange.Notice, hope: String) {
         switch notice {
         case .saved(let file, let path): self.init(file, .saved(URL(fileURLWithPath: path)))
         case .notSaved(let file, let failure):
-            self.init(file, .failed(reason: "\(failure)" + (failure == .gone ? FileWishes.hope : "")))
+            self.init(file, .failed(reason: "\(failure)\(hope)"))
             if case .damaged = failure, !failure.isWrongCopy { return }
             canBeRepeated = failure != .gone
-        case .lost(let file): self.init(file, .failed(reason: "\(file.author) no longer has it\(FileWishes.hope)"))
+        case .lost(let file): self.init(file, .failed(reason: "\(file.author) no longer has it\(hope)"))
         case .notSent(let file, let failure):
             self.init(file, file.isPostponed ? .delayed(reason: "\(failure)") : .failed(reason: "\(failure)"))
         case .sendingAgain(let file): self.init(file, .requested(by: file.to))

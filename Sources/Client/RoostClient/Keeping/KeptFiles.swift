@@ -1,3 +1,4 @@
+import GRDB
 import RoostConnection
 import RoostFiles
 
@@ -60,12 +61,19 @@ public struct KeptFiles: Sendable {
 
     /// How many files the last backup lacked, although this device or the nodes had them. It needs no network.
     public func lackingInBackup() async throws(RoostClient.Failure) -> Int {
-        await client.hasRecoveryCode ? try await client.backupState().unsaved?.count ?? 0 : 0
+        try await KeptFiles.lackingInBackup(client)
     }
 
     private static func start(_ client: isolated RoostClient, _ budget: Int) {
         client.files.keeper.defaultBudget = max(0, budget)
         FileKeeper.scan(client)
+    }
+
+    /// Apps ask often, and the whole state names each file of the history.
+    private static func lackingInBackup(_ client: isolated RoostClient) throws(RoostClient.Failure) -> Int {
+        guard client.hasRecoveryCode else { return 0 }
+        let sql: String = "SELECT json_array_length(CAST(json AS TEXT), '$.unsaved') FROM setting WHERE name = ?"
+        return Int(try client.read { try $0.numbers(sql, [BackupState.name]) }.first ?? 0)
     }
 
     private static func waitingForRoom(_ client: isolated RoostClient) -> Int { client.files.keeper.unkept.count }

@@ -82,7 +82,7 @@ package enum BackupFormat {
         var apps: [String: Data]
         /// By user. Release 0.7 has saved none.
         package var identities: [String: Data]?
-        /// How many files of its messages the device could have saved, and the backup lacks.
+        /// How many files of its messages the backup lacks.
         var unsavedFiles: Int?
     }
 

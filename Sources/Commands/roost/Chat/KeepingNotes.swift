@@ -51,7 +51,8 @@ extension KeptFiles {
         "The servers delete files after some time, so these may be the last copies. /export saves a conversation."
 
     static func lacking(_ count: Int) -> String {
-        "Your backup lacks \(count) \(count == 1 ? "file" : "files"), which a recovery would not bring back. "
+        "Your backup lacks \(count) \(count == 1 ? "file" : "files") that can still be saved, "
+            + "which a recovery would not bring back. "
             + "If `roost recovery save` does not add them, ask the operators for more room."
     }
 }

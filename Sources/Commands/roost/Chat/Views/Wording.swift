@@ -42,7 +42,7 @@ extension RoostClient.Transfer {
         case .waiting, .running, .sent, .cancelled: nil
         case .saved(let url): "\(number)is saved as \(url.path)"
         case .waitingForSender(let user):
-            "the servers no longer have \(name): \(user) is asked to send it again, and it is saved when it comes"
+            "the servers no longer have \(name): \(user) is asked to send it again, and it is saved if they do"
         case .requested(let user): "sending \(name) to the servers again, for \(user)"
         case .delayed(let reason): "\(number)\(name) is delayed: \(reason)"
         case .failed(let reason): "\(number)\(name) was not \(number.isEmpty ? "sent" : "saved"): \(reason)"

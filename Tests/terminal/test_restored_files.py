@@ -1,0 +1,66 @@
+"""Messages that have come with a transfer or a backup, and their files."""
+
+import pytest
+
+from harness.waiting import wait_for
+from terminal.test_kept_files import Family, execute, find, leave, number_of
+
+
+@pytest.fixture
+def family(start_cluster, roost, tmp_path):
+    with Family(roost, start_cluster(1, slots=8).nodes[0], tmp_path) as started:
+        yield started
+
+
+def test_a_member_supplies_the_file_of_a_restored_message(family):
+    bob, plan = family.join("bob", "/storage 0"), family.file("plan")
+    family.join("carol")
+    alice = family.join("alice", "/group hens bob carol", f"/send {plan}")
+    [copy] = family.keeps("carol", 1)
+    bob.prints("] plan")
+    leave(alice)
+    leave(bob)
+    family.expire("alice", copy)
+    code = family.run("bob", "recovery", "new").splitlines()[0]
+    family.run("bob-new", "recovery", "use", typed=code)
+    bob = family.chat("bob-new", "/to hens", "/history", registers=False)
+    assert family.save(bob, "plan") == plan.read_bytes()
+
+
+def test_a_recovery_counts_the_files_that_were_lost_before_the_backup(family):
+    bob = family.join("bob", "/storage 0")
+    family.join("alice", "/to bob", f"/send {family.file('plan')}")
+    bob.prints("] plan")
+    leave(bob)
+    family.expire("alice", *family.keeps("alice", 1))
+    code = family.run("bob", "recovery", "new").splitlines()[0]
+    assert "Files that were not in the backup: 1." in family.run("bob-new", "recovery", "use", typed=code)
+
+
+def test_a_failed_download_gives_no_hope_if_nobody_is_asked(family):
+    plan = family.file("plan")
+    alice = family.join("alice", "/to alice", f"/send {plan}")
+    [copy] = family.keeps("alice", 1)
+    alice.enter("/free")
+    family.keeps("alice", 0)
+    family.expire("alice", copy)
+    plan.unlink()
+    alice.enter(f"/save {number_of(alice, 'plan')} {family.folder}")
+    assert "Other devices" not in find(alice, "plan was not saved: (the servers no longer have .*)\n")
+
+
+@pytest.mark.parametrize("name", ["zeroblob(length(hash))", "NULL"], ids=["swift", "browser"])
+def test_a_line_of_the_first_release_comes_back_once(family, name):
+    old = family.join("alice", "/to alice", "Early")
+    old.prints("✓")
+    leave(old)
+    # Such a line has no payload, and perhaps no id.
+    execute(family, "alice", f"UPDATE message SET hash = {name}")
+    old = family.chat("alice", registers=False)
+    new = family.link("alice-new", old)
+    old.enter(find(old, r"(/copy-chats \d+)\n"))
+    new.prints("* all your chats have arrived")
+    [[giver]] = execute(family, "alice-new", "SELECT substr(name, 8) FROM setting WHERE name LIKE 'intake %'")
+    new.enter(f"/copy-chats {giver}")
+    wait_for("the way back", lambda: new.output.read_text().count("* all your chats have arrived") == 2)
+    assert execute(family, "alice", "SELECT count(*) FROM message WHERE text = ?", b"Early") == [(1,)]
