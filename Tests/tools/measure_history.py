@@ -1,6 +1,6 @@
 """Measures what a long history costs the browser client: 100,000 messages against 10,000, 3 % of them photos of 300 KB.
 On day 62 it changes the phone, loses the new one and recovers, and compares every message and file. It needs about
-6 GB of disk, and over an hour: a node takes two requests a second that change something. Exits with 1 if a ratio misses
+6 GB of disk, and 45 minutes: a node takes two requests a second that change something. Exits with 1 if a ratio misses
 its target.
 """
 
@@ -87,7 +87,11 @@ def play(world, count, photos):
     old = phone("old").sign_up()
     chats = [world.person(f"friend{n}").name for n in range(5)]
     world.close_browsers(keep=1)
-    years.fill(old, chats, count, photos, 300_000)
+    for start in range(0, count, 10_000):
+        years.fill(old, chats, 10_000, photos * 10_000 // count, 300_000, start)
+        # That renews the account's burst of requests.
+        world.nodes[0].kill()
+        world.revive()
     rest(old)
     history = years.summary(old)
     same(history[:2], [count, photos])

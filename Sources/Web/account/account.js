@@ -1,4 +1,3 @@
-import { Database } from "../history/database.js";
 import { requestOnce } from "../history/transaction.js";
 
 // The account that is logged in here. Its token is a secret: it leaves this database only for the node.
@@ -19,6 +18,9 @@ const key = "current";
 /** @param {(store: IDBObjectStore) => IDBRequest} act @param {[IDBTransactionMode, IDBTransactionOptions?]} how */
 const use = (act, ...how) => requestOnce({ name: "roost", stores: ["account"] }, "account", act, ...how);
 
+/** The login does without it. */
+const loadDatabase = () => import("../history/database.js");
+
 /** @returns {Promise<Account | undefined>} */
 export const loadAccount = () => use((store) => store.get(key), "readonly");
 
@@ -34,6 +36,7 @@ export async function keepAccount({ user, device, token, lastToken, isBack, devi
  * @param {Account} account
  */
 export async function retireAccount(account) {
+    const { Database } = await loadDatabase();
     await keepAccount({ ...account, token: "", lastToken: "" });
     const database = await Database.open(account);
     await database.retire();
@@ -46,6 +49,7 @@ export async function retireAccount(account) {
  * @param {string} user
  */
 export async function forgetAccount(user) {
+    const { Database } = await loadDatabase();
     await use((store) => store.delete(key), "readwrite");
     await Database.delete(user);
 }

@@ -1,5 +1,4 @@
 import { cleanName } from "../files/file-name.js";
-import { t } from "../languages/text.js";
 import { egg, icon, make, tool } from "./make.js";
 
 // Pieces that several panes have.
@@ -78,14 +77,14 @@ export function choice({ text, isOn, change, symbol, hint }) {
 /**
  * The inside of a row about a person.
  *
- * @param {{ user: string, titleOf(name: string): string }} home
+ * @param {Record<"titleOf" | "speakerOf", (name: string) => string>} home
  * @param {string} name
  * @param {Child} [second] The second line.
  */
 export const person = (home, name, second) => [
     egg(name, home.titleOf(name), "s"),
     make("span", { class: "grow" },
-        make("span", { class: "name", dir: "auto" }, name === home.user ? t("You") : home.titleOf(name)),
+        make("span", { class: "name", dir: "auto" }, home.speakerOf(name)),
         second && [make("br"), make("span", { class: "last" }, second)]),
 ];
 

@@ -75,7 +75,9 @@ export const toHex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).pa
 export function toBase64(bytes) {
     // In pieces, because a call takes a limited number of arguments.
     let binary = "";
-    for (let at = 0; at < bytes.length; at += 4096) binary += String.fromCharCode(...bytes.subarray(at, at + 4096));
+    for (let at = 0; at < bytes.length; at += 4096) {
+        binary += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + 4096));
+    }
     return btoa(binary);
 }
 
@@ -91,7 +93,9 @@ export function fromBase64(value, length) {
         throw new Refused("format", "this is not Base64");
     }
     if (length !== undefined && binary.length !== length) throw new Refused("format", `expected ${length} bytes`);
-    return Uint8Array.from(binary, (character) => character.charCodeAt(0));
+    const bytes = new Uint8Array(binary.length);
+    for (let i = 0; i < bytes.length; i++) bytes[i] = binary.charCodeAt(i);
+    return bytes;
 }
 
 /**

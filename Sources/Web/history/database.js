@@ -1,8 +1,7 @@
-import { Refusal } from "../api/api.js";
 import { toBase64 } from "../encryption/bytes.js";
 import { Changes } from "./changes.js";
 import { openDatabase } from "./schema.js";
-import { collect, result, Transactions } from "./transaction.js";
+import { collect, DatabaseClosed, result, Transactions } from "./transaction.js";
 import { addChore, below } from "./upkeep.js";
 import { goneKey } from "./witness.js";
 
@@ -15,13 +14,6 @@ import { goneKey } from "./witness.js";
 const stores = ["records", "entries", "chats", "undo", "tasks", "sources", "payloads"];
 /** @param {any} update */
 const hasLosses = (update) => update.receipt?.expired?.length;
-
-/** Work that was on its way when the login ended. Nobody waits for its result any more. */
-export class DatabaseClosed extends Refusal {
-    constructor() {
-        super("LOGGED_OUT", "this browser was logged out");
-    }
-}
 
 /** @typedef {{ user: string, device: string, destroyed?: typeof import("./destroyed.js") }} Options */
 

@@ -96,7 +96,9 @@ export class Intake {
             if (record.content) progress.present++;
             const name = entry.message && `${entry.chat} ${entry.message} ${entry.author}`;
             const same = named.find((one) => one.chat === entry.chat && one.author === entry.author);
-            if (entry.isByAdmin && same && (this.#job.source === "transfer" || isPlaceholder(same))) {
+            // The line takes no text that is here: a stolen device would need neither the role nor the 48 hours.
+            const isLine = same && (isPlaceholder(same) || (same.type === "gone" && this.#job.source === "transfer"));
+            if (entry.isByAdmin && isLine) {
                 const [{ chat, author, atMs }, content] = [same, { type: "deletion", about: fromBase64(same.message) }];
                 const isByAdmin = same.type === "gone" && !this.#isDoubtful(same) ? true : entry.isByAdmin;
                 await changes.messages.change({ chat, author, atMs, content, isByAdmin });

@@ -17,6 +17,19 @@ const sheetsAtOnce = 32;
 const lineOf = ({ call, file, text }) => (call ? "" : fold((file ? file.name : text) ?? "").replaceAll("\n", " "));
 
 /**
+ * The results of a query among all those of an earlier one. Undefined if it may have others.
+ *
+ * @param {{ query: string, found: Entry[] }} earlier
+ * @param {string} query
+ * @returns {Entry[] | undefined}
+ */
+export function narrow(earlier, query) {
+    const [before, words] = [wordsOf(earlier.query), wordsOf(query)];
+    if (before.length === 0 || !before.every((part) => words.some((word) => word.includes(part)))) return undefined;
+    return earlier.found.filter((entry) => words.every((word) => lineOf(entry).includes(word)));
+}
+
+/**
  * The messages with all words of a query, the latest first, as they are found. Each step takes one transaction.
  *
  * @param {Database} database

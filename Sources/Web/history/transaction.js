@@ -1,4 +1,13 @@
+import { Refusal } from "../api/api.js";
+
 // IndexedDB with promises. A transaction stays open as long as each step waits only for its requests.
+
+/** Work that was on its way when the login ended. Nobody waits for its result any more. */
+export class DatabaseClosed extends Refusal {
+    constructor() {
+        super("LOGGED_OUT", "this browser was logged out");
+    }
+}
 
 /** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */
 export const result = (request) =>

@@ -17,9 +17,11 @@ const listOf = (shape) => (list) => list.every(shape);
 /** @param {Shape} shape @returns {Shape} */
 const jsonOf = (shape) => (value) => shape(parse(fromBase64(value)));
 /** @param {Record<string, Shape>} needed @param {Record<string, Shape>} optional @returns {Shape} */
-const objectOf = (needed, optional = {}) => (value) => typeof value === "object"
-    && Object.entries({ ...needed, ...optional })
-        .every(([name, shape]) => (value[name] === undefined ? name in optional : shape(value[name])));
+function objectOf(needed, optional = {}) {
+    const fields = Object.entries({ ...needed, ...optional });
+    return (value) => typeof value === "object"
+        && fields.every(([name, shape]) => (value[name] === undefined ? name in optional : shape(value[name])));
+}
 
 const isRecord = objectOf({}, {
     id: isBytes, had: isBytes, deleted: isBytes, chat: isText, author: isText, atMs: isTime, content: isBytes,

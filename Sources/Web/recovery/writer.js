@@ -206,7 +206,7 @@ export class Writer {
             await noteFull(second.full);
             tried.push(...some);
             uploads += back.length;
-            if (uploads >= copiesMax && refusedSize === Infinity) break;
+            if (uploads >= copiesMax) break;
         }
         const isNeeded = (/** @type {string} */ id) => files.has(id);
         Object.assign(this.state, {

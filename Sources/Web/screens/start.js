@@ -1,8 +1,8 @@
 import { forgetAccount, keepAccount, loadAccount, retireAccount } from "../account/account.js";
 import { toast } from "../elements/dialogs.js";
 import { button } from "../elements/parts.js";
-import { DatabaseClosed } from "../history/database.js";
 import { deleteLocalStores, preferences } from "../history/local-store.js";
+import { DatabaseClosed } from "../history/transaction.js";
 import { t } from "../languages/text.js";
 import { dropLink, goInstead, linkValues, route } from "../wording/route.js";
 import { endSubscription } from "../worker/subscription.js";

@@ -71,6 +71,7 @@ export async function followRestore(device, database, { backupAtMs = 0, restored
     const { copies, hasLost } = choose(state, past, fromMs);
     sendAgain(device, copies);
     announce(state, copies, endMs);
+    repeatChoices(state, fromMs);
     tellBlocks(state);
     state.changeSelf({ owesReturn: true });
     const hasMarked = mark(state, past, new Set(copies.map(({ id }) => id)));
@@ -278,6 +279,14 @@ function sendAgain({ state, session }, copies) {
         if (!posted || !recipients.has(to)) continue;
         if (isForgotten) drafts.delete(id);
         else drafts.change(id, { posted: undefined, turn: only ? undefined : turn });
+    }
+}
+
+/** @param {State} state @param {number} sinceMs A choice has its own time, so it undoes no later one. */
+function repeatChoices(state, sinceMs) {
+    for (const { to, json, storedAtMs = 0 } of state.copies.all) {
+        const content = storedAtMs >= sinceMs - slackMs && (!isGroup(to) || groupOf(state, to)) && readContent(json);
+        if (content && content.type === "choices") write(state, to, content);
     }
 }
 

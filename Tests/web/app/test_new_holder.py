@@ -17,6 +17,8 @@ def test_a_former_holders_words_do_not_stand_under_the_next_ones_name(world):
     mira.page.evaluate("(name) => document.querySelector('.app').home.refresh(name)", holder.name)
     mira.see(".msg .who", "Deleted account")
     mira.see_no(".log", "Karl")
+    mira.see(".log .face")
+    mira.see_no(f".log .face[data-of='{holder.name}']")
 
 
 def test_only_direct_messages_to_the_new_holder_wait(world):

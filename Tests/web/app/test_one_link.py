@@ -102,7 +102,7 @@ def test_ending_a_link_ends_its_invitation(world):
     operate(world, "sign-up", "invitation", "--users-invite")
     group = anna.make_group("Choir", ben)
     anna.api("PUT", f"groups/{group}/admins/{ben.name}")
-    personal = anna.api("POST", "invitations", {})["id"]
+    personal = anna.api("POST", "invitations", {"uses": 100, "groups": [group]})["id"]
 
     def has_ended(link):
         body = {"name": "late", "password": PASSWORD, "invitation": link}

@@ -58,6 +58,18 @@ scenario("sending again: a message keeps its id, and no later member or identity
     same(stayedBack(alice).sort(), [carol.name, group]);
 }, { hasFaults: true });
 
+scenario("sending again: a choice of the lost time keeps its time", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    const { group } = await alice.commands.createGroup("hens", [bob.name]);
+    await tell(alice, group, "early", bob);
+    const choices = [{ chat: group, kind: "pin", about: new Uint8Array(16), on: true, changedAtMs: 5n }];
+    await alice.connection.ask(async ({ state }) => write(state, group, { type: "choices", choices }));
+    await until("the pin has come", () => bob.got("choices").length === 1);
+    await restore(alice);
+    await tell(alice, group, "later", bob);
+    same(bob.got("choices").map(({ content }) => Number(content.choices[0].changedAtMs)), [5, 5]);
+});
+
 scenario("sending again: a member whose name was released since is a later one", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     const { group } = await alice.commands.createGroup("hens", [bob.name]);

@@ -389,7 +389,7 @@ if (globalThis.indexedDB) {
         /** @type {[any[][], "backup" | "transfer", string[]][]} */
         const cases = [
             [[merge([before, [...after, gone]])], "backup", ["by admin"]], [[[gone]], "backup", []],
-            [[before, after], "transfer", ["by admin"]], [[after, before, after], "transfer", ["by admin"]],
+            [[before, after], "transfer", ["Egg 10"]], [[after, before, after], "transfer", ["by admin"]],
         ];
         for (const [steps, source, lines] of cases) {
             await onDevice(async (reader) => {

@@ -3,7 +3,8 @@
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { states } from "../../../Sources/Web/encryption/report.js";
 import { answerFileRequest, askForFile, tellOfMiss } from "../../../Sources/Web/files/requests.js";
-import { Database, DatabaseClosed } from "../../../Sources/Web/history/database.js";
+import { Database } from "../../../Sources/Web/history/database.js";
+import { DatabaseClosed } from "../../../Sources/Web/history/transaction.js";
 import { readFormerHistory, writeFormerHistory } from "../../../Sources/Web/history/former-history.js";
 import { openDatabase } from "../../../Sources/Web/history/schema.js";
 import { search } from "../../../Sources/Web/history/search.js";

@@ -4,7 +4,7 @@ import { fromBase64, toBase64, u64, utf8 } from "../../../Sources/Web/encryption
 import { Chores } from "../../../Sources/Web/history/chores.js";
 import { Database } from "../../../Sources/Web/history/database.js";
 import { Intake } from "../../../Sources/Web/history/intake.js";
-import { search, writeSheets } from "../../../Sources/Web/history/search.js";
+import { narrow, search, writeSheets } from "../../../Sources/Web/history/search.js";
 import { spansOf } from "../../../Sources/Web/history/sheets.js";
 import { result } from "../../../Sources/Web/history/transaction.js";
 import { HandingOver } from "../../../Sources/Web/recovery/handing-over.js";
@@ -45,6 +45,12 @@ const withDatabase = (name, act) => test(name, async () => {
     await Database.delete(account.user);
     const database = await Database.open(account);
     await act(database).finally(() => database.close());
+});
+
+test("search: only a query that keeps each word of the earlier one can use its results", () => {
+    const earlier = { query: "é he", found: /** @type {any[]} */ ([{ text: "Eggs, hens" }, { text: "Eggs here" }]) };
+    const counts = ["e hen", "HERE eggs", "e he x", "e h", "e", ""].map((query) => narrow(earlier, query)?.length ?? -1);
+    same([counts, narrow({ query: " ", found: [] }, "egg") ?? -1], [[1, 1, 0, -1, -1, -1], -1]);
 });
 
 if (globalThis.indexedDB) {

@@ -203,7 +203,7 @@ export class Composer {
         this.#bar.hidden = !entry;
         if (entry) {
             const isReply = kind === "reply";
-            const who = entry.author === this.#home.user ? t("You") : this.#home.titleOf(entry.author, entry.atMs);
+            const who = this.#home.speakerOf(entry.author, entry.atMs);
             this.#bar.replaceChildren(icon(isReply ? "reply" : "edit", isReply ? "flip" : ""),
                 make("div", { class: "grow" }, make("b", {}, isReply ? who : t("Edit message")),
                     make("span", { class: "soft cut", dir: "auto" }, preview(this.#home, entry))),

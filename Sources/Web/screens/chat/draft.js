@@ -1,5 +1,6 @@
 import { toast } from "../../elements/dialogs.js";
 import { explain } from "../../wording/words.js";
+import { draftFilesOf } from "../home/draft-files.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {{ text: string, files: File[], answered?: import("../../history/entry.js").Entry }} Written */
@@ -49,7 +50,7 @@ class Draft {
         this.#problem = "";
         if (this.#holds > 0) return { text: this.#text, files: Promise.resolve(this.#files), problem };
         const text = this.#home.chats.get(this.#chat)?.draft ?? "";
-        return { text, files: this.#home.draftFiles.of(this.#chat), problem };
+        return { text, files: draftFilesOf(this.#home).of(this.#chat), problem };
     }
 
     /** @param {string} text */
@@ -61,7 +62,7 @@ class Draft {
     /** @param {File[]} files */
     keepFiles(files) {
         this.#files = files;
-        this.#home.draftFiles.keep(this.#chat, [...[...this.#held].flatMap(({ files }) => files), ...files]);
+        draftFilesOf(this.#home).keep(this.#chat, [...[...this.#held].flatMap(({ files }) => files), ...files]);
     }
 
     /**

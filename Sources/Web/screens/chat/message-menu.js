@@ -229,7 +229,7 @@ export class MessageMenu {
         this.#repeating.add(key);
         try {
             // What has lost the message may have lost its file too.
-            await this.#home.send({ ...await draftOf(this.#home, entry, chat), forwarded: isForwarded });
+            await this.#home.write({ ...await draftOf(this.#home, entry, chat), forwarded: isForwarded });
             await client.remove(entry);
         } catch (error) {
             toast(explain(error));
@@ -303,7 +303,7 @@ function report(home, { chat, author, text, file, atMs }) {
     const reason = make("input", { id: "reason", maxlength: 100, autocomplete: "off" });
     const words = [...[file?.name, text].filter(Boolean).join("\n")].slice(0, reportedLengthMax).join("");
     const notice = make("p", { class: "soft" }, t("The people who run this server will see this one message, who wrote "
-        + "it, and your name. {name} is not told.", { name: home.titleOf(author) }));
+        + "it, and your name. {name} is not told.", { name: home.titleOf(author, atMs) }));
     openForm({
         title: t("Report this message?"), deed: t("Report it"), isBad: true,
         content: [notice, field(t("What is wrong with it?"), reason, t("You can leave this empty."))],

@@ -97,8 +97,8 @@ function lineItem(home, entry) {
 }
 
 /** @param {Home} home @param {Entry} entry */
-function mentionsOf(home, { chat, text }) {
-    const named = new Set(mentionedIn(text));
+function mentionsOf(home, { chat, text, atMs }) {
+    const named = new Set([...mentionedIn(text)].map((user) => home.holderOf(user, atMs)));
     return (named.size > 0 ? home.membersOf(chat) : []).filter(({ user }) => named.has(user))
         .map(({ user }) => ({ user, title: home.titleOf(user), isMe: user === home.user }));
 }
@@ -111,7 +111,8 @@ function mentionsOf(home, { chat, text }) {
  * @param {Entry | undefined} b
  */
 const isRun = (home, a, b) =>
-    a && b && a.author === b.author && isBubble(home, a) && isBubble(home, b) && dayOf(a.atMs) === dayOf(b.atMs);
+    a && b && a.author === b.author && home.holderOf(a.author, a.atMs) === home.holderOf(b.author, b.atMs)
+    && isBubble(home, a) && isBubble(home, b) && dayOf(a.atMs) === dayOf(b.atMs);
 
 /**
  * @param {Home} home
@@ -122,25 +123,23 @@ const isRun = (home, a, b) =>
 function messageItem(home, entry, { isFirst, endsRun, isLastOwn, find }) {
     const isMine = entry.author === home.user;
     const answered = entry.answers && find(entry.answers);
-    /** @param {string} user @param {number} [atMs] */
-    const nameOf = (user, atMs) => (user === home.user ? t("You") : home.titleOf(user, atMs));
     const poll = pollOf(home, entry);
     return {
         ...extrasOf(entry), chat: entry.chat, mentions: mentionsOf(home, entry),
         poll, canVote: poll && isSent(home, entry) && home.reaches(entry.chat),
-        key: `${entry.key}`, type: entry.type, isMine, isFirst, author: entry.author,
-        speaker: nameOf(entry.author, entry.atMs), title: home.titleOf(entry.author, entry.atMs),
+        key: `${entry.key}`, type: entry.type, isMine, isFirst, author: home.holderOf(entry.author, entry.atMs),
+        speaker: home.speakerOf(entry.author, entry.atMs), title: home.titleOf(entry.author, entry.atMs),
         text: entry.type === "text" ? entry.text : preview(home, entry),
         time: clock(entry.atMs), isEdited: entry.isEdited ?? false, isForwarded: entry.isForwarded ?? false,
         lifetimeS: entry.lifetimeS ?? 0, tick: tickOf(home, entry), trouble: isMine ? troubleOf(home, entry) : "",
         readers: isMine && isLastOwn && isGroup(entry.chat) ? readersOf(home, entry) : "",
         quote: answered && {
-            speaker: nameOf(answered.author, answered.atMs), text: preview(home, answered), key: answered.key,
+            speaker: home.speakerOf(answered.author, answered.atMs), text: preview(home, answered), key: answered.key,
             picture: !answered.isFolded && isTile(answered.file) && answered.file?.preview,
         },
         reactions: reactionsOf(entry, poll?.voters).map(({ text, users }) => ({
             text, count: users.length, isMine: users.includes(home.user),
-            names: users.map((user) => nameOf(user)).join(", "),
+            names: users.map((user) => home.speakerOf(user)).join(", "),
         })),
         isInGroup: isGroup(entry.chat) && !isMine, endsRun,
         isStarred: isChosen(home.chats.get(entry.chat), "star", entry.message),

@@ -64,6 +64,6 @@ export function makePoll(home, to) {
     const text = () => writePoll({ ...kind, question: question.value.trim(), options: options() });
     openForm({
         title: t("New poll"), deed: t("Send the poll"), content: [field(t("Question"), question), ...rows, several],
-        save: () => home.send({ to, body: { text: text() } }),
+        save: () => home.write({ to, body: { text: text() } }),
     });
 }

@@ -1,5 +1,4 @@
 import { egg, fill, follow, icon, make, refill, tool } from "../../elements/make.js";
-import { readPoll } from "../../history/poll.js";
 import { isolate, number, t, tCount } from "../../languages/text.js";
 import { lastSeen } from "../../wording/last-seen.js";
 import { pathTo, route } from "../../wording/route.js";
@@ -76,6 +75,7 @@ export class Room extends Pane {
             make("div", { class: "foot" }, this.#jump, this.#hold, this.composer.element), this.menu.element);
         this.#messages.classList.toggle("group", isGroup(name));
         this.listen(home, "entries", ({ detail }) => this.#take(detail));
+        this.listen(home, "wrote", ({ detail }) => detail === name && this.#toLatest());
         this.listen(this.#log, "scroll", () => this.#scrolled());
         this.listen(this.#log, "keydown", (event) => this.#press(event));
         // A tap beside the menu only closes it.
@@ -226,9 +226,7 @@ export class Room extends Pane {
         this.draw();
         for (const { key } of added) this.#messages.querySelector(`[data-key="${key}"]`)?.classList.add("fresh");
         const fromOthers = added.filter(({ author, type }) => author !== this.home.user && type !== "event");
-        // The composer jumps by itself. An upload can end at any time, and must not.
-        if (added.some(({ id, text }) => id !== undefined && readPoll(text))) void this.#toLatest();
-        else if (!this.#isAtEnd) this.#missed += fromOthers.length;
+        if (!this.#isAtEnd) this.#missed += fromOthers.length;
         this.#say(fromOthers);
         this.#scrolled();
     }

@@ -4,8 +4,10 @@ import { number, t } from "../../languages/text.js";
 import { go, goInstead, route } from "../../wording/route.js";
 import { size } from "../../wording/words.js";
 import { forgetShared, readShared, sharedBytesMax, sharedFilesMax } from "../../worker/shared.js";
+import { draftFilesOf } from "../home/draft-files.js";
 import { loadPanes } from "../panes.js";
 import { chooseChats } from "./chat-choice.js";
+import { joined } from "./draft.js";
 import { untilClosed } from "./ended.js";
 import { isLong, textFile } from "./long-text.js";
 
@@ -51,11 +53,11 @@ async function makeDraft(home, { id, text, files }) {
         about: [...files.map(({ name }) => safeName(name)), text.slice(0, shownLengthMax)].filter(Boolean).join(", "),
         async take(chat) {
             isAnswered = true;
-            const attached = await home.draftFiles.of(chat);
-            const draft = [home.chats.get(chat)?.draft, text].filter(Boolean).join("\n");
+            const attached = await draftFilesOf(home).of(chat);
+            const draft = joined(home.chats.get(chat)?.draft ?? "", text);
             const added = isLong(draft) ? [...files, textFile(text)] : files;
             if (!isLong(draft)) await home.client.keep(chat, { draft });
-            const isStored = added.length === 0 || await home.draftFiles.keep(chat, [...attached, ...added]);
+            const isStored = added.length === 0 || await draftFilesOf(home).keep(chat, [...attached, ...added]);
             if (isStored) await forgetShared(id);
             go("chat", chat);
         },

@@ -42,7 +42,7 @@ export async function showStarred(home, chat) {
     /** @param {{ key: string, entry: Entry, title: string, text: string }} item */
     const row = ({ entry, title, text }) => make("li", {},
         make("a", { class: "row", href: pathTo("chat", entry.chat, `${entry.key}`), click: () => dialog.close() },
-            egg(entry.author, home.titleOf(entry.author, entry.atMs), "s"),
+            egg(home.holderOf(entry.author, entry.atMs), home.titleOf(entry.author, entry.atMs), "s"),
             make("span", { class: "grow" },
                 make("span", { class: "line" }, make("span", { class: "name cut", dir: "auto" }, title),
                     make("time", {}, listTime(entry.atMs, home.client.now()))),
@@ -52,7 +52,7 @@ export async function showStarred(home, chat) {
         const chats = [...home.chats.values()].filter(({ name }) => !chat || name === chat);
         const entries = (await chosenEntries(home.client.database, chats, "star")).sort((a, b) => b.atMs - a.atMs);
         follow(rows, entries.map((entry) => {
-            const speaker = entry.author === home.user ? t("You") : home.titleOf(entry.author, entry.atMs);
+            const speaker = home.speakerOf(entry.author, entry.atMs);
             const title = chat || entry.author === entry.chat ? speaker : `${speaker} · ${home.titleOf(entry.chat)}`;
             return { key: `${entry.key}`, entry, title, text: preview(home, entry) };
         }), row);

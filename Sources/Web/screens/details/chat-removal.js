@@ -2,6 +2,7 @@ import { ask } from "../../elements/dialogs.js";
 import { clearChat } from "../../history/clearing.js";
 import { t } from "../../languages/text.js";
 import { go } from "../../wording/route.js";
+import { draftFilesOf } from "../home/draft-files.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 
@@ -18,7 +19,7 @@ export async function deleteChat(home, chat) {
         ? t("Its messages are deleted on this device only. You stay in the group.")
         : t("Its messages are deleted on this device only. Others keep theirs.");
     if (!await confirm(t("Delete this chat for you?"), text, t("Delete the chat"))) return;
-    home.draftFiles.keep(chat, []);
+    draftFilesOf(home).keep(chat, []);
     await clear(home, chat);
     go("");
 }

@@ -1,5 +1,6 @@
 import { Api, Refusal } from "../../api/api.js";
-import { ask, openDialog } from "../../elements/dialogs.js";
+import { openAlert } from "../../elements/alert.js";
+import { ask } from "../../elements/dialogs.js";
 import { make } from "../../elements/make.js";
 import { withoutMarks } from "../../history/markup.js";
 import { t, tCount } from "../../languages/text.js";
@@ -24,8 +25,7 @@ export const lookBehind = ({ group, secret }) =>
     });
 
 /** @param {unknown} error */
-export const tellFailure = (error) =>
-    openDialog(t("Invite link"), make("p", { class: "hint no", role: "alert" }, explain(error)));
+export const tellFailure = (error) => openAlert(t("Invite link"), explain(error));
 
 /** @param {Home} home @param {GroupLink} link Joins, unless an invitation or another device has done so. */
 export async function enterGroup(home, { group, secret }) {

@@ -28,19 +28,13 @@ export function linkOf(home, group) {
 /** @param {Home} home @returns {Promise<Invitation[]>} */
 const invitationsOf = async (home) => (await home.api.get("invitations")).invitations;
 
-/** @param {Invitation} invitation @param {string} group Another device may have made the link, so the terms tell. */
-const isOfLink = ({ uses, groups }, group) => uses === terms.uses && `${groups}` === group;
-
-/** @param {Home} home @param {string} group */
-async function withdrawAll(home, group) {
-    for (const invitation of await invitationsOf(home)) {
-        if (isOfLink(invitation, group)) await withdraw(home, invitation.id);
-    }
-}
+/** @param {Home} home @param {string} group @returns {string | undefined} That of this device's link. */
+const invitationIdOf = (home, group) => home.chats.get(group)?.link?.invitation?.id;
 
 /** @param {Home} home @param {string} group The nodes would refuse the invitation only when the old link has ended. */
 async function lacksRoom(home, group) {
-    const open = (await invitationsOf(home)).filter((other) => other.used < other.uses && !isOfLink(other, group));
+    const own = invitationIdOf(home, group);
+    const open = (await invitationsOf(home)).filter(({ id, used, uses }) => used < uses && id !== own);
     return open.length >= openInvitationsMax;
 }
 
@@ -60,7 +54,8 @@ async function renew(home, group) {
     unfinished.add(group);
     try {
         // First, because the new link replaces what this device knows of the old one.
-        await withdrawAll(home, group);
+        const old = invitationIdOf(home, group);
+        if (old) await withdraw(home, old);
         const link = await home.client.openLink(group);
         if (!needsInvitation || isFull) return;
         const { id, code } = await home.api.post("invitations", { ...terms, groups: [group] });
@@ -69,12 +64,6 @@ async function renew(home, group) {
         unfinished.delete(group);
         home.note();
     }
-}
-
-/** @param {Home} home @param {string} group */
-async function end(home, group) {
-    await home.client.closeLink(group);
-    await withdrawAll(home, group);
 }
 
 /** @param {Home} home @param {string} group What the link does, or would do, for a person without an account. */
@@ -91,12 +80,23 @@ async function newcomerSentence(home, group) {
     }
     // This device cannot tell what another one's link carries.
     if (!linkOf(home, group)) return "";
-    const own = home.chats.get(group)?.link?.invitation?.id;
+    const own = invitationIdOf(home, group);
     const invitation = (await invitationsOf(home)).find(({ id, used, uses }) => id === own && used < uses);
     return invitation
         ? t("Until {date}, up to {uses} newcomers can make an account with the link.",
             { date: fullDate(invitation.expiresAtMs), uses: invitation.uses }) + condition
         : t("This link works only for people with an account here. A new one serves newcomers too.");
+}
+
+/** @param {Home} home @param {string} group @param {string} about The line on the screen stays while this does. */
+function newcomerLine(home, group, about) {
+    const shown = document.getElementById("newcomers");
+    if (shown?.dataset.about === about) return shown;
+    const line = make("p", { id: "newcomers", class: "row hint", hidden: true, "data-about": about });
+    // Without a network the section says nothing about newcomers.
+    newcomerSentence(home, group).then((text) => Object.assign(line, { textContent: text, hidden: !text }),
+        () => line.remove());
+    return line;
 }
 
 /**
@@ -106,10 +106,6 @@ async function newcomerSentence(home, group) {
  */
 export function linkSection(home, group, change) {
     const [link, hasLink] = [linkOf(home, group), home.known.get(group)?.hasLink];
-    const newcomers = make("p", { class: "row hint", hidden: true });
-    // Without a network the section says nothing about newcomers.
-    newcomerSentence(home, group).then((text) => Object.assign(newcomers, { textContent: text, hidden: !text }),
-        () => {});
     return section(t("Invite link"), [
         link && make("p", { class: "row link", dir: "ltr" }, link),
         hasLink && !link && !unfinished.has(group)
@@ -120,9 +116,10 @@ export function linkSection(home, group, change) {
             act: () => unfinished.has(group) || change(() => renew(home, group)),
         }),
         hasLink && action({
-            symbol: "close", text: t("Switch the link off"), isBad: true, act: () => change(() => end(home, group)),
+            symbol: "close", text: t("Switch the link off"), isBad: true,
+            act: () => change(() => home.client.closeLink(group)),
         }),
-        newcomers,
+        newcomerLine(home, group, `${group} ${hasLink} ${link}`),
     ], t("Everybody who has the link can come in and read, and while it is on, the server could let somebody in "
         + "too. A new link ends the old one."));
 }

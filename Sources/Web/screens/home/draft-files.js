@@ -1,6 +1,12 @@
 import { copyOf, storeFiles } from "../../files/stored-file.js";
 import { preferences } from "../../history/local-store.js";
 
+/** @param {import("./home.js").Home} home @returns {DraftFiles} */
+export function draftFilesOf(home) {
+    home.draftFiles ??= new DraftFiles(home);
+    return home.draftFiles;
+}
+
 /** The files that are attached in each chat and not sent yet. Like a draft's text, they outlast the page. */
 export class DraftFiles {
     /** What the database does not have yet, or has refused. */

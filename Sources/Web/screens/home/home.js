@@ -7,7 +7,6 @@ import { openClient } from "../../session/client.js";
 import { Names } from "../../wording/names.js";
 import { reasonOf } from "../../wording/words.js";
 import { Backups } from "./backups.js";
-import { DraftFiles } from "./draft-files.js";
 import { Notifier } from "./notifier.js";
 import { showPortraits } from "./portraits.js";
 import { restWhenFrozen } from "./resting.js";
@@ -125,7 +124,8 @@ export class Home extends EventTarget {
         this.uploads = undefined;
         /** @type {import("./upkeep.js").Upkeep | undefined} It loads with the first chore. */
         this.upkeep = undefined;
-        this.draftFiles = new DraftFiles(this);
+        /** @type {import("./draft-files.js").DraftFiles | undefined} It loads with a chat. */
+        this.draftFiles = undefined;
         this.#end = end;
         this.#setOnline(false);
     }
@@ -197,6 +197,12 @@ export class Home extends EventTarget {
         return this.client.send({ ...draft, lifetimeS: this.chats.get(draft.to)?.lifetimeS });
     }
 
+    /** @param {Parameters<Client["send"]>[0]} draft Sends it, and its open chat goes to the end. */
+    async write(draft) {
+        await this.send(draft);
+        this.dispatchEvent(new CustomEvent("wrote", { detail: draft.to }));
+    }
+
     /** The conversations of the list, in its order. */
     get list() {
         // A group cannot be found by its name, so it is here even without a message.
@@ -219,9 +225,19 @@ export class Home extends EventTarget {
      */
     titleOf(name, atMs = Infinity) {
         this.#meet(name);
-        if (atMs < (this.known.get(name)?.releasedAtMs ?? 0)) return t("Deleted account");
+        if (!this.holderOf(name, atMs)) return t("Deleted account");
         this.#names ??= new Names(this.known);
         return this.#names.titleOf(name);
+    }
+
+    /** @param {string} name @param {number} [atMs] */
+    speakerOf(name, atMs) {
+        return name === this.user ? t("You") : this.titleOf(name, atMs);
+    }
+
+    /** @param {string} name @param {number} atMs @returns {string} Empty if the name had another holder then. */
+    holderOf(name, atMs) {
+        return atMs < (this.known.get(name)?.releasedAtMs ?? 0) ? "" : name;
     }
 
     /**

@@ -123,7 +123,7 @@ export class ChatList extends Pane {
         const written = draft || (draftFiles && tCount(draftFiles, "{count} file", "{count} files"));
         if (written && !isOpen) return { ...row, text: written, mark: t("Draft:") };
         const speaker = !last || !isGroup(name) || last.type !== "text" || last.isFolded || isLine(home, last) ? ""
-            : last.author === home.user ? t("You") : home.titleOf(last.author, last.atMs);
+            : home.speakerOf(last.author, last.atMs);
         return { ...row, speaker, text: last ? preview(home, last) : "", tick: last && tickOf(home, last) };
     }
 }

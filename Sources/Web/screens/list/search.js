@@ -1,5 +1,5 @@
 import { egg, fill, follow, icon, make, picture, tool } from "../../elements/make.js";
-import { search } from "../../history/search.js";
+import { narrow, search } from "../../history/search.js";
 import { t } from "../../languages/text.js";
 import { fold, matcher, wordsOf } from "../../typing/search.js";
 import { pathTo, route } from "../../wording/route.js";
@@ -23,6 +23,9 @@ export class Search extends Pane {
     #found = [];
     #text = "";
     #isComplete = true;
+    /** @type {Parameters<typeof narrow>[0] | undefined} The latest search that has found all, until entries change. */
+    #earlier;
+    #changes = 0;
     /** Rises with each letter, which ends the search that is on its way. */
     #runs = 0;
     /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -55,6 +58,7 @@ export class Search extends Pane {
         });
         this.listen(this.#messages, "click", () => opened.set(this.home, { chat: this.name, text: this.#text }));
         this.listen(this.home, "entries", ({ detail }) => this.#forget(endedIn(detail)));
+        this.listen(this.home, "history", () => this.#forget(new Set()));
         this.listen(window, "hashchange", () => this.#aim());
         this.#aim();
     }
@@ -64,6 +68,7 @@ export class Search extends Pane {
         const [place, chat = ""] = route();
         if (place !== "search") return;
         this.name = chat;
+        this.#earlier = undefined;
         const label = chat ? t("Search in {title}", { title: home.titleOf(chat) }) : t("Search chats and messages");
         const back = chat ? t("Close") : t("Back to chats");
         this.#label.textContent = label;
@@ -80,6 +85,8 @@ export class Search extends Pane {
 
     /** @param {Set<number>} keys */
     #forget(keys) {
+        this.#earlier = undefined;
+        this.#changes++;
         if (!this.#found.some(({ key }) => keys.has(key))) return;
         this.#found = this.#found.filter(({ key }) => !keys.has(key));
         this.draw();
@@ -89,19 +96,21 @@ export class Search extends Pane {
 
     async #search() {
         const [text, { database }] = [this.#field.value.trim(), this.home.client];
-        const run = ++this.#runs;
-        /** @type {import("../../history/entry.js").Entry[]} */
-        const found = [];
+        const [run, changes] = [++this.#runs, this.#changes];
+        const known = this.#earlier && narrow(this.#earlier, text);
+        const found = known ?? [];
         const show = (/** @type {boolean} */ isComplete) => {
             [this.#text, this.#found, this.#isComplete] = [text, found.slice(0, foundMax), isComplete];
             this.draw();
         };
-        for await (const more of search(database, text, this.name || undefined)) {
+        for await (const more of known ? [] : search(database, text, this.name || undefined)) {
             if (run !== this.#runs || this.isGone) return;
             if (found.push(...more) >= foundMax) break;
             if (more.length > 0) show(false);
         }
-        if (run === this.#runs) show(true);
+        if (run !== this.#runs) return;
+        if (found.length < foundMax && changes === this.#changes) this.#earlier = { query: text, found };
+        show(true);
     }
 
     draw() {
@@ -114,7 +123,7 @@ export class Search extends Pane {
         const messages = this.#found.map((entry) => ({
             key: `${entry.key}`, name: entry.chat, title: home.titleOf(entry.chat),
             time: listTime(entry.atMs, home.client.now()),
-            speaker: entry.author === home.user ? t("You") : home.titleOf(entry.author, entry.atMs),
+            speaker: home.speakerOf(entry.author, entry.atMs),
             text: preview(home, entry),
         }));
         follow(this.#chats, chats, (item) => this.#row(item));

@@ -94,7 +94,7 @@ class Gallery {
         const { signal } = this.#left;
         const fail = (/** @type {unknown} */ error) => void (signal.aborted || this.#fail(error));
         this.#problem.replaceChildren();
-        this.#title.replaceChildren(make("bdi", {}, author === home.user ? t("You") : home.titleOf(author, atMs)),
+        this.#title.replaceChildren(make("bdi", {}, home.speakerOf(author, atMs)),
             make("span", { class: "soft small" }, `${dayName(atMs, home.client.now())} · ${clock(atMs)}`));
         const name = nameOf(file);
         const poster = file.preview && URL.createObjectURL(previewBlob(file.preview));
