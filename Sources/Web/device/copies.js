@@ -1,6 +1,6 @@
 import { isControl, readContent } from "../encryption/content.js";
 import { refuse } from "./drafts.js";
-import { day, groupOf, second } from "./state.js";
+import { day, groupOf, isGroup, second } from "./state.js";
 
 // Sent messages, kept for readers who could not decrypt them.
 
@@ -51,7 +51,11 @@ export async function admit(state, { id, to, json, turn, seed, aheadOf }, users,
             && (state.people.get(user)?.releasedAtMs ?? 0) <= (one?.storedAtMs ?? 0));
     });
     if (aheadOf && isForAll) return {};
-    return fits && isForAll ? { seed } : refuse(state, id);
+    if (fits && isForAll) return { seed };
+    if (!isGroup(to) || readContent(json).type !== "deletion") return refuse(state, id);
+    // A deletion shows a later member nothing, so it can go as a new message.
+    state.drafts.change(id, { turn: undefined, seed: undefined });
+    return {};
 }
 
 /**

@@ -58,6 +58,18 @@ scenario("sending again: a message keeps its id, and no later member or identity
     same(stayedBack(alice).sort(), [carol.name, group]);
 }, { hasFaults: true });
 
+scenario("sending again: a deletion goes as a new message to a group with a later member", async () => {
+    const [alice, bob, carol] = await signUp("alice", "bob", "carol");
+    const { group } = await alice.commands.createGroup("hens", [bob.name]);
+    await alice.connection.ask(async ({ state }) => write(state, group, { type: "deletion", about: new Uint8Array(16) }));
+    await until("the deletion has come", () => bob.got("deletion").length === 1);
+    await rest(alice);
+    await alice.commands.addMembers(group, [carol.name]);
+    await restore(alice);
+    await tell(alice, group, "later", bob);
+    same([new Set(bob.got("deletion").map(({ message }) => message)).size, stayedBack(alice)], [2, []]);
+});
+
 scenario("sending again: a choice of the lost time keeps its time", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     const { group } = await alice.commands.createGroup("hens", [bob.name]);

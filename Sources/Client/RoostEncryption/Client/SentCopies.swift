@@ -300,6 +300,15 @@ struct SentCopies: Equatable, Sendable {
         draft.turn == .again ? all.first { $0.source?.draft == draft.id } : nil
     }
 
+    /// A deletion shows a later member nothing, so it can go as a new message. That leaves a copy of its own.
+    mutating func renew(deletion draft: Draft) -> Draft? {
+        guard let copy = copy(for: draft), case .deletion = Content(copy.content.bytes) else { return nil }
+        _ = remove(copy.message)
+        var new: Draft = draft
+        (new.turn, new.seed) = (.first, nil)
+        return new
+    }
+
     /// A copy leaves only under its id, and only if all who would get it were meant to.
     func allow(_ draft: Draft, with seed: PayloadSeed?, for users: [UserName], people: [UserName: PersonState]) -> Bool
     {

@@ -20,9 +20,9 @@ import Testing
         try server.edit(.add([Address(new.user)]), by: alice, server.signature(of: alice, adding: new))
     }
 
-    private func lose(to chat: Address) throws -> MessageID {
+    private func lose(_ content: Content = .text("lost"), to chat: Address) throws -> MessageID {
         bob.tamper = { _ in nil }
-        try server.send(.text("lost"), from: alice, to: chat)
+        try server.send(content, from: alice, to: chat)
         bob.tamper = { $0 }
         return try #require(alice.session.keptMessages.last).id
     }
@@ -126,6 +126,16 @@ import Testing
         try add(carol)
         try restore(lost)
         #expect(carol.shown.isEmpty && alice.actions.contains(.notSentAgain(lost, server.address)))
+    }
+
+    @Test func `a deletion goes as a new message then`() throws {
+        let deletion: Content = .deletion(try lose(to: server.address))
+        let lost = try lose(deletion, to: server.address)
+        try add(try server.logIn("carol"))
+        try restore(lost)
+        #expect(bob.shown.contains(deletion) && !alice.actions.contains(.notSentAgain(lost, server.address)))
+        let kept: [KeptMessage] = alice.session.keptMessages.filter { $0.content == deletion }
+        #expect(kept.count == 1 && kept.first?.id != lost)
     }
 
     @Test(arguments: [false, true], [false, true])
