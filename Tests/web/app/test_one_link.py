@@ -102,7 +102,6 @@ def test_ending_a_link_ends_its_invitation(world):
     operate(world, "sign-up", "invitation", "--users-invite")
     group = anna.make_group("Choir", ben)
     anna.api("PUT", f"groups/{group}/admins/{ben.name}")
-    personal = anna.api("POST", "invitations", {"uses": 100, "groups": [group]})["id"]
 
     def has_ended(link):
         body = {"name": "late", "password": PASSWORD, "invitation": link}
@@ -113,6 +112,7 @@ def test_ending_a_link_ends_its_invitation(world):
         until("the withdrawal", lambda: [invitation["id"] for invitation in invitations(anna)] == [personal])
 
     first = make_link(anna, group)
+    personal = anna.api("POST", "invitations", {"uses": 100, "groups": [group]})["id"]
     second = make_link(anna, group, "Make a new link")
     has_ended(first)
     anna.push("Switch the link off")
