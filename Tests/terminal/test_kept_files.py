@@ -35,6 +35,8 @@ class Family(contextlib.ExitStack):
     def join(self, device, *lines):
         chat = self.chat(device, *lines)
         chat.prints("connected to")
+        if any(line.startswith("/storage") for line in lines):
+            chat.prints("copies on this device")
         return chat
 
     def link(self, device, old, *lines):

@@ -32,8 +32,18 @@ class FirefoxPage(PlainPage):
         self.firefox.command("WebDriver:PerformActions", actions=[{"type": "key", "id": "keys", "actions": strokes}])
 
     def click(self, selector, text=None):
-        found = until(selector, lambda: self.evaluate(FIND, [selector, text]))
-        self.firefox.command("WebDriver:ElementClick", id=found[-1][ELEMENT])
+        def has_clicked():
+            try:
+                for element in self.evaluate(FIND, [selector, text])[-1:]:
+                    self.firefox.command("WebDriver:ElementClick", id=element[ELEMENT])
+                    return True
+            except AssertionError as error:
+                # The page has drawn the element again, so nothing was clicked.
+                if "stale element reference" not in str(error):
+                    raise
+            return False
+
+        until(f"a click on {selector} {text}", has_clicked)
 
 
 class FirefoxWorld(World):

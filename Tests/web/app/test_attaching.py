@@ -4,6 +4,8 @@ import base64
 import io
 import wave
 
+import pytest
+
 from . import films, photos, playing
 from .films import padded
 from .photos import Image
@@ -193,10 +195,12 @@ def test_a_missing_codec_is_named_to_both(world):
         mira.see(".viewer [role=alert]", "cannot show this video (HEVC)")
         mira.press("Escape")
     jonas.attach({"name": "tone.mp4", "mimeType": "video/mp4", "buffer": (SAMPLES / "tone.m4a").read_bytes()})
-    jonas.see(".composer", "Without location")
+    jonas.see(".originals", "Without location")
     jonas.see_no(WARNING)
 
 
+# "Make smaller" records in real time, so a stall costs frames and sound.
+@pytest.mark.alone
 def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     mira, jonas = world.pair()
     mira.attach(padded(world.folder, "upright.mp4", 110 << 20))
@@ -226,6 +230,7 @@ def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     assert hear(jonas, photos.newest_file(jonas))[1] > 1.9, "sound is missing"
 
 
+@pytest.mark.alone
 def test_a_soundless_video_gets_smaller_while_a_message_is_edited(world):
     mira, jonas = world.pair()
     mira.tell(jonas, "Helo")
@@ -243,8 +248,10 @@ def test_a_soundless_video_gets_smaller_while_a_message_is_edited(world):
     jonas.until(f"{playing.VIDEO}?.ended && {playing.VIDEO}.videoWidth === 160")
 
 
+@pytest.mark.alone
 def test_a_recording_that_is_cut_off_silent_or_jerky_is_told(world):
-    mira, _ = world.pair()
+    mira = world.person("mira")
+    mira.open_chat(mira.name)
     films.write(world.folder / "noise.webm", 12_000_000)
     mira.attach(world.folder / "noise.webm")
     for disturbance in "this.currentTime = this.duration", "this.pause()":

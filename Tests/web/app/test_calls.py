@@ -162,8 +162,8 @@ def test_a_call_ends_a_recording_and_keeps_it(world):
     jonas.see(".call", "Incoming voice call")
     jonas.until("tracks.length > 0 && tracks.every((track) => track.readyState === 'ended')")
     jonas.click(".call-size")
-    jonas.push("Play the voice message")
-    jonas.see("body", "until the call is over")
+    with jonas.glimpsing(".toast", "until the call is over"):
+        jonas.push("Play the voice message")
     jonas.click("#call-end")
     jonas.see_no(".call")
     jonas.see(".tray .sound")

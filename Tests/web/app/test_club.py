@@ -10,21 +10,24 @@ DELETED = "An admin deleted this message"
 
 
 def choose(tab, text, item):
+    message = tab.see(".msg", text)
     tab.see_no(".log .t:has([href='#t-waiting'], [href='#t-accepted'])")
-    tab.see(".msg", text).focus()
+    message.focus()
     tab.press("Enter")
     tab.page.get_by_role("menuitem", name=tab.word(item), exact=True).click()
-
-
-def switch(tab, chat, *labels):
-    tab.go(f"chat/{chat}/details")
-    for label in labels:
-        tab.click(f"#row-{label.replace(' ', '-')}")
 
 
 def has_settings(tab, chat, expected):
     read = "const chat = home.chats.get(value); return ['isMuted', 'isPinned', 'isArchived'].filter((is) => chat?.[is])"
     until(f"the settings {expected}", lambda: act(tab, read, chat) == expected)
+
+
+def switch(tab, chat, label, expected):
+    """A new setting or presence draws the details again, which would swallow a click."""
+    tab.go(f"chat/{chat}/details")
+    tab.see(".side .hero", "members" if chat.startswith("~") else "online")
+    tab.click(f"#row-{label}")
+    has_settings(tab, chat, expected)
 
 
 def away(tab):
@@ -89,10 +92,11 @@ def test_devices_share_the_settings_of_chats(world):
     phone, jonas = world.pair(permissions=["notifications"], on_disk=True, has_worker=True)
     ada = world.person("ada")
     jonas.tell(phone, "Soup?")
-    switch(phone, jonas.name, "Pinned")
+    switch(phone, jonas.name, "Pinned", ["isPinned"])
     laptop = years.link(phone, world.visit(phone.name))
     has_settings(laptop, jonas.name, ["isPinned"])
-    switch(laptop, jonas.name, "Pinned", "Archived")
+    switch(laptop, jonas.name, "Pinned", [])
+    switch(laptop, jonas.name, "Archived", ["isArchived"])
     has_settings(phone, jonas.name, ["isArchived"])
     jonas.say("Or stew?")
     for tab in phone, laptop:
@@ -106,10 +110,16 @@ def test_devices_share_the_settings_of_chats(world):
     worker.evaluate(TAKE_TURNS)
     away(phone)
     laptop.go("")
-    switch(laptop, jonas.name, "Muted", "Archived")
-    has_settings(laptop, jonas.name, ["isMuted", "isArchived"])
+    switch(laptop, jonas.name, "Muted", ["isMuted"])
+    switch(laptop, jonas.name, "Archived", ["isMuted", "isArchived"])
+    # A setting has no tick. It is at the nodes when a later message to the own account is.
+    years.rest(laptop, "claim")
+    laptop.open_chat(laptop.name)
+    laptop.say("Buy flour")
+    laptop.tick("Buy flour", "Sent", "Delivered", "Read")
     laptop.go("")
     jonas.say("Or bread?")
+    jonas.tick("Or bread?", "Sent", "Delivered")
     ada.open_chat(phone.name)
     ada.say("The key is under the pot")
     laptop.see(".row.new", "The key")
@@ -123,16 +133,21 @@ def test_everybody_sees_the_pins_and_only_admins_pin_where_only_they_write(world
     mira, jonas = world.pair()
     mira.tell(jonas, "Soup at eight")
     choose(jonas, "Soup at eight", "Pin")
-    mira.see(".pins", "Soup at eight")
+    for tab in mira, jonas:
+        tab.see(".pins", "Soup at eight")
     mira.click("#unpin")
     mira.click("dialog button", "Unpin")
     jonas.see_no(".pins")
 
     group = mira.make_group("Coop", jonas)
     jonas.open_chat(group)
-    for text in "Feed at six", "Water daily", "Shut the door", "Count the hens":
+    for text in "Feed at six", "Water daily", "Shut the door":
         mira.tell(jonas, text)
         choose(mira, text, "Pin")
+        # A pin counts when it is sent.
+        mira.see(".pins", text)
+    mira.tell(jonas, "Count the hens")
+    choose(mira, "Count the hens", "Pin")
     mira.see("dialog", "Feed at six")
     review(mira, "replace-pin")
     mira.push("Replace it")
@@ -140,7 +155,8 @@ def test_everybody_sees_the_pins_and_only_admins_pin_where_only_they_write(world
         jonas.click("#pinned", text)
         jonas.see(".msg.found", text)
     review(jonas, "pins", lambda tab: tab.see(".pins"))
-    switch(mira, group, "Only admins write")
+    mira.go(f"chat/{group}/details")
+    mira.click("#row-Only-admins-write")
     jonas.see(".barrier", "Only admins")
     jonas.see_no("#unpin")
     jonas.see(".msg", "Feed at six").focus()
@@ -151,7 +167,8 @@ def test_everybody_sees_the_pins_and_only_admins_pin_where_only_they_write(world
     mira.open_chat(group)
     choose(mira, "Count the hens", "Delete")
     mira.push("For everyone")
-    jonas.see(".pins", "1/2")
+    for tab in mira, jonas:
+        tab.see(".pins", "1/2")
     choose(mira, "Feed at six", "Pin")
     jonas.see(".pins", "Feed at six")
 
@@ -165,11 +182,14 @@ def test_stars_pins_settings_and_deletions_survive_a_new_phone_and_a_recovery(wo
         choose(old, text, "Star")
         old.see(".msg:has(.starred)", text)
     choose(old, "Feed at six", "Pin")
+    old.see(".pins", "Feed at six")
     choose(old, "Buy cheap watches", "Delete")
     old.push("For everyone")
     old.see(".msg", DELETED)
-    switch(old, group, "Muted")
-    years.fill(old, [group], 600, 0)
+    switch(old, group, "Muted", ["isMuted"])
+    old.go("")
+    # More than a chat draws at first.
+    years.fill(old, [group], 150, 0)
     jonas.see(".pins")
     jonas.see_no(".starred")
 
@@ -189,9 +209,7 @@ def test_stars_pins_settings_and_deletions_survive_a_new_phone_and_a_recovery(wo
     new.press("Escape")
     check(old, "The code is 1471")
 
-    code = years.show_code(new)
-    years.use_code(new)
-    new.see(".toast", "Your chats are saved")
+    code = years.make_code(new)
     for tab in old, new:
         away(tab)
     found = world.visit(old.name).log_in()

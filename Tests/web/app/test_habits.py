@@ -68,6 +68,7 @@ def forward_to(tab, title):
     tab.click(".targets .row", title)
     tab.push("Forward")
     tab.see_no("dialog")
+    tab.see_no(".choosing")
 
 
 def open_grid(tab):
@@ -108,6 +109,8 @@ def test_several_messages_are_copied_forwarded_and_deleted(world):
     jonas.tell(mira, "Two")
     for text in "Three", "Four":
         mira.tell(jonas, text)
+    # A new tick draws its message and the tools again, which would swallow a click.
+    mira.tick("Four", "Read")
 
     review(mira, "choosing", lambda tab: (tab.see(".msg", "Four"), select(tab, "Two", "One")))
     mira.see(".choosing", "3 selected")
@@ -175,7 +178,8 @@ def test_a_whole_album_is_saved_forwarded_and_deleted(world):
     same(mira.see(".album:has(.forwarded)", "Our hens").locator(".tile").count(), 15)
     same((len(uploads), mira.find(".forwarded").count()), (16, 1))
 
-    jonas.tick("Our hens", "Read")
+    jonas.see_no("dialog")
+    jonas.see(".msg.mine:has(.t[aria-label^=Read])", "Our hens")
     jonas.choose("Select the album")
     jonas.see(".choosing", "16 selected")
     review(jonas, "choosing-album")
@@ -206,6 +210,7 @@ def test_closing_the_question_stops_a_forward(world):
     # Between two messages.
     jonas.tell(mira, "One")
     jonas.tell(mira, "Two")
+    jonas.tick("Two", "Read")
     select(jonas, "One")
     act(jonas, """home.send = async (draft) => {
         delete home.send;
@@ -216,6 +221,7 @@ def test_closing_the_question_stops_a_forward(world):
     jonas.click(".targets .row", mira.name)
     jonas.push("Forward")
     mira.see(".msg:has(.forwarded)", "One")
+    jonas.until("'goOn' in window")
     jonas.press("Escape")
     jonas.until("!document.querySelector('dialog')")
     with jonas.glimpsing(".toast", "A part was forwarded"):
@@ -229,7 +235,7 @@ def test_an_album_with_gaps_is_whole_and_its_menu_ends_with_a_part(world):
     mira, jonas = world.pair()
     mira.attach([picture(f"hen{number}.jpg") for number in range(4)])
     mira.tell(jonas, "Our hens")
-    mira.tick("Our hens", "Read")
+    mira.see(".msg.mine:has(.t[aria-label^=Read])", "Our hens")
 
     def delete(number):
         mira.find(".tile").nth(number).click(button="right")
@@ -244,6 +250,7 @@ def test_an_album_with_gaps_is_whole_and_its_menu_ends_with_a_part(world):
     jonas.choose("Select the album")
     jonas.see(".choosing", "4 selected")
     jonas.push("Close")
+    mira.see(".bubble.gone")
     mira.choose("Delete")
     mira.push("For everyone")
     jonas.until("document.querySelectorAll('.bubble.gone').length === 5")
@@ -267,6 +274,7 @@ def test_a_deed_that_fails_says_so(world):
     mira, jonas = world.pair()
     for text in "One", "Two":
         mira.tell(jonas, text)
+    mira.tick("Two", "Read")
     act(mira, """navigator.clipboard.writeText = () => Promise.reject(new DOMException("", "NotAllowedError"));
         home.client.remove = () => Promise.reject(new DOMException("", "QuotaExceededError"))""")
     select(mira, "One")
@@ -316,7 +324,7 @@ def test_search_in_one_chat(world):
         tab.push("More")
         tab.click("dialog .row", "Search in this chat")
         tab.page.fill(".find input", "blue")
-        tab.see("mark")
+        tab.see("[role=search] .row", "A blue egg")
 
     review(mira, "search-in-chat", search)
     same(mira.find("[role=search] mark").all_text_contents(), ["Blue", "blue"])
@@ -348,7 +356,7 @@ def test_the_grid_has_the_photos_and_files_of_its_chat(world):
     labels = mira.find(".grid .tile").evaluate_all("(tiles) => tiles.map(({ ariaLabel }) => ariaLabel)")
     same([label.split()[-1].strip("\u2068\u2069") for label in labels], ["hen.jpg", "eggs.jpg"])
     mira.click(".grid .tile")
-    mira.see(".viewer:has([alt='eggs.jpg'])", "From this morning")
+    mira.see(".viewer:has([alt='eggs.jpg']):has(.later[aria-disabled=false])", "From this morning")
     mira.press("ArrowRight")
     mira.see(".viewer [alt='hen.jpg']")
     mira.press("Escape")
@@ -365,6 +373,7 @@ def test_the_grid_has_the_photos_and_files_of_its_chat(world):
 
 def test_the_grid_and_the_gallery_read_no_messages_between_the_photos(world):
     mira = world.person("mira", script=COUNTS_READS)
+    years.load_on_demand(mira)
     act(mira, """const file = (i) => ({ id: Uint8Array.of(i >> 8, i), size: 1, name: `${i}.mp4` });
         await home.client.share(home.client.database.change(async ({ store }) => {
             for (let i = 0; i < 2000; i++) {
@@ -372,8 +381,8 @@ def test_the_grid_and_the_gallery_read_no_messages_between_the_photos(world):
                 await store.append(i < 300 ? { ...entry, text: "", file: file(i) } : entry);
             }
         }))""")
-    years.load_on_demand(mira)
-    years.rest(mira, "index")
+    # The keeper of files reads entries too.
+    years.rest(mira)
     mira.open_chat("hens")
     mira.page.evaluate("reads = 0")
     open_grid(mira)
@@ -474,7 +483,7 @@ def test_an_upright_photo_is_whole_and_its_quote_has_a_picture(world):
     assert abs(box["width"] / box["height"] - 338 / 600) < 0.01, box
     mira.choose("Reply")
     mira.tell(jonas, "Which one is blue?")
-    jonas.until("document.querySelector('.quote img').naturalWidth > 0")
+    jonas.until("document.querySelector('.quote img')?.naturalWidth > 0")
     jonas.go("")
     mira.say("Are you there?")
     mira.tick("Which one", "Read")
@@ -522,13 +531,15 @@ def test_sharing_from_roost(world):
     jonas.attach(PDF)
     jonas.tell(mira, "For the roofer")
     select(mira, "Gutter")
+    # A real press counts only for some seconds.
+    mira.page.evaluate("Object.defineProperty(navigator, 'userActivation', { value: { isActive: true } })")
     mira.page.evaluate("window.refusal = 'NotAllowedError'")
     mira.push("Share")
     mira.see("dialog", "cannot share")
     mira.press("Escape")
     mira.page.evaluate("delete window.refusal")
     # The press has grown too old while the file came.
-    mira.page.evaluate("Object.defineProperty(navigator, 'userActivation', { value: { isActive: false } })")
+    mira.page.evaluate("navigator.userActivation.isActive = false")
     mira.push("Share")
     mira.click("dialog .main", "Share")
     same(mira.until("window.shared"), ["For the roofer", [PDF["name"], PDF["mimeType"], "%PDF gutters"]])

@@ -5,10 +5,9 @@ import zipfile
 from . import years
 from .review import review
 from .world import Terminal, same, until
-from .years import act
+from .years import act, make_code
 
-BUDGET = """const { room } = await import("/files/file-cache.js");
-await (await import("/history/local-store.js")).preferences.put("budget", (await room()).used + value)"""
+NO_ROOM = "await (await import('/history/local-store.js')).preferences.put('budget', 1)"
 CACHED = "caches.open('files').then((cache) => cache.keys()).then(({ length }) => length)"
 PARTS_READ = """const { getAll } = IDBObjectStore.prototype;
 let count = 0;
@@ -38,22 +37,19 @@ def has_copies(tab, count):
     until(f"{count} copies", lambda: tab.page.evaluate(CACHED) == count)
 
 
-def make_code(tab, toast="Your chats are saved"):
-    code = years.show_code(tab)
-    years.use_code(tab)
-    tab.see(".toast", toast)
-    return code
-
-
 def test_any_member_with_a_copy_supplies_an_expired_file(world):
     mira, jonas, ada = (world.person(name) for name in ("mira", "jonas", "ada"))
     otto = Terminal(world, world.new_name("otto"), "--register")
     otto.see("connected to")
+    # With a copy he would supply it at once.
+    otto.say("/storage 0")
+    otto.see("copies on this device")
     years.load_on_demand(ada)
     group = mira.make_group("Coop", jonas, ada, otto)
     send(mira, "plan.pdf")
     for tab in mira, jonas:
         has_copies(tab, 1)
+    years.rest(mira)
     years.expire(world, mira)
     # Neither the sender nor, at first, anybody else has it.
     mira.page.evaluate("caches.delete('files')")
@@ -79,7 +75,9 @@ def test_any_member_with_a_copy_supplies_an_expired_file(world):
 
 def test_a_transfer_goes_on_after_a_closed_tab_a_lost_network_and_a_full_device(world):
     old, jonas = world.pair()
-    years.fill(old, [jonas.name], 4000, 10, 300_000)
+    old.go("")
+    years.fill(old, [jonas.name], 600, 4, part=300)
+    old.open_chat(jonas.name)
     old.tell(jonas, "Regretted")
     years.rest(old)
     years.expire(world, old)
@@ -93,11 +91,13 @@ def test_a_transfer_goes_on_after_a_closed_tab_a_lost_network_and_a_full_device(
     old.click(".list button", "Log out")
     old.see("dialog", "What has not arrived is lost")
     review(old, "logout-too-early")
+    # Without any answer, it would add the single file of release 0.7 after some seconds.
+    until("a report", lambda: act(old, "return (await home.upkeep.handingOver.open())[0].report"))
     new.page.goto("about:blank")
     old.context.unroute_all()
     old.page.reload()
     old.go("")
-    old.see(".card", "Messages: 0 of 4,001. Files: 0 of 10.")
+    old.see(".card", "Messages: 0 of 601. Files: 0 of 4.")
     review(old, "transfer-out", lambda tab: tab.see(".card progress"))
     old.open_chat(jonas.name)
     old.choose("Delete")
@@ -109,20 +109,20 @@ def test_a_transfer_goes_on_after_a_closed_tab_a_lost_network_and_a_full_device(
         loads.append(route) or route.continue_() if len(loads) < 2 else route.abort()))
     new.page.goto(new.url)
     new.see(".card", "It goes on by itself where it has stopped")
-    assert 0 < years.summary(new)[0] < 4000
+    assert 0 < years.summary(new)[0] < 600
     review(new, "transfer-in", lambda tab: tab.see(".card progress"))
-    act(new, BUDGET, 1)
+    act(new, NO_ROOM)
     new.context.unroute_all()
     new.page.reload()
-    new.see(".card", "10 files are not kept here")
+    new.see(".card", "4 files are not kept here")
     old.go("")
     old.see(".card", "The other device is full")
     new.push("Make room")
-    new.see(".page .row", "Messages: 4,001. Files: 0.")
+    new.see(".page .row", "Messages: 601. Files: 0.")
     new.page.get_by_label("Room for Roost").last.select_option(label="As much as fits")
     old.see(".card", "Your other device has all your chats")
     history = years.summary(old)
-    same(history[:2], [4000, 10])
+    same(history[:2], [600, 4])
     years.check_kept(new, history)
 
 
@@ -138,7 +138,7 @@ def test_a_device_without_the_history_is_named_at_the_logout_and_gets_it_later(w
     old.click(".list button", "Log out")
     old.see("dialog", "may lack the older ones")
     old.push("Copy my chats")
-    review(old, "devices-copy", lambda tab: tab.see(".page .set:last-child .row"))
+    review(old, "devices-copy", lambda tab: tab.see(".page h2", "Copy my chats"))
     old.click(".page .set:last-child .row")
     old.see(".card", "Messages: 2. Files: 0.")
     until("both messages", lambda: new.texts() == ["First", "Second"])
@@ -153,6 +153,7 @@ def test_a_second_transfer_brings_freed_files_names_deleted_messages_and_can_be_
     new.go("settings/storage")
     new.click(".page .row", "Messages: 10. Files: 2.")
     new.push("Delete its files here")
+    new.see(".page .row", "Messages: 10. Files: 0.")
     has_copies(new, 0)
     act(new, "await home.client.remove((await home.client.entries(value)).find(({ text }) => text))", jonas.name)
     device = act(new, "return home.client.database.device")
@@ -163,11 +164,13 @@ def test_a_second_transfer_brings_freed_files_names_deleted_messages_and_can_be_
     act(old, copy, device)
     new.see(".card", "It goes on by itself")
     new.push("Stop")
+    new.see_no(".card", "It goes on by itself")
     old.go("")
     old.see(".card", "Not all your chats have arrived")
     same(act(old, "return home.upkeep.handingOver.confirmations()"), [])
     old.push("Try again")
     new.see(".card", "It goes on by itself")
+    old.see(".card", "Messages: 0 of 10.")
     old.push("Stop")
     new.see(".card", "Not all your chats have arrived")
 
@@ -288,6 +291,7 @@ def test_a_full_device_leads_to_the_storage_and_loses_nothing(world):
     mira.see(".page .row", "Files: 0.")
     mira.push("Start again")
     jonas.tick("Last", "Delivered")
+    mira.see(".app")
     same(years.summary(mira)[0], 11)
 
 
@@ -300,9 +304,11 @@ def test_a_full_backup_is_told_before_at_the_logout_and_after_a_recovery(start_c
     mira.go("")
     mira.see(".card", "Your backup is nearly full")
     years.fill(mira, [ada.name], 6, 3, 370_000, start=8)
+    # The backup gives up only those files of which this device has a copy.
+    years.rest(mira)
     mira.go("settings/recovery")
-    mira.click(".row", "Back up now")
-    mira.see(".toast", "Your messages are saved. 3 files are not in your backup.")
+    with mira.glimpsing(".toast", "Your messages are saved. 3 files are not in your backup."):
+        mira.click(".row", "Back up now")
     review(mira, "backup-full", lambda tab: tab.see(".page .switch"))
     act(mira, "await home.backups.save()")
     mira.go("")
@@ -312,8 +318,8 @@ def test_a_full_backup_is_told_before_at_the_logout_and_after_a_recovery(start_c
     mira.click(".row", "Chats without their files")
     mira.click("dialog label", jonas.name)
     review(mira, "backup-chats")
-    mira.push("Save")
-    mira.see(".toast", "4 files are not in your backup")
+    with mira.glimpsing(".toast", "4 files are not in your backup"):
+        mira.push("Save")
     listed = mira.api("GET", "me/backup")["files"]
     same([file[:12] in listed for file in act(mira, years.IDS)], [False] * 4 + [True] * 3)
     years.log_out(mira, "You need your recovery code", "4 files are not in your backup")
@@ -326,36 +332,40 @@ def test_a_full_backup_is_told_before_at_the_logout_and_after_a_recovery(start_c
 
 def test_a_file_without_room_does_not_keep_a_smaller_one_out_of_the_backup(start_cluster, world_of):
     world = world_of(start_cluster(1, options=["--media-backup-mib", "1"], slots=8))
-    mira, jonas = world.person("mira"), world.person("jonas")
-    years.fill(mira, [jonas.name], 2, 1)
+    mira = world.person("mira")
+    years.fill(mira, ["hens"], 2, 1)
     years.rest(mira)
     years.expire(world, mira)
-    years.fill(mira, [jonas.name], 2, 1, 1_200_000, start=2)
+    years.fill(mira, ["hens"], 2, 1, 1_200_000, start=2)
     make_code(mira, "1 file is not in your backup")
 
 
 def test_a_backup_and_a_recovery_go_on_after_a_break_and_follow_changes(world):
-    mira, jonas = world.pair()
-    years.fill(mira, [jonas.name], 8000, 160, 10)
+    mira, jonas = world.person("mira"), world.person("jonas")
+    years.fill(mira, [jonas.name], 1600, 4, 10, part=300)
     uploads = []
     mira.context.route("**/v1/media", lambda route: (
         uploads.append(route) or route.continue_() if len(uploads) < 2 else route.abort()))
-    code = years.show_code(mira)
-    years.use_code(mira)
-    mira.see(".toast", "cannot be reached")
+    code = make_code(mira, "cannot be reached")
+    # With the network, the backup goes on by itself.
+    uploaded = act(mira, "return [...(await home.client.database.backupState()).uploaded.values()]")
     mira.context.unroute_all()
     mira.page.reload()
-    mira.see(".app")
-    uploaded = act(mira, "return [...(await home.client.database.backupState()).uploaded.values()]")
+    mira.until("document.querySelector('.app')?.home.client.trust.standing === 'listed'")
     act(mira, "await home.backups.save()")
     parts = act(mira, "return [...(await home.client.database.backupState()).parts.values()]")
     same(parts[:2], uploaded)
 
-    assert act(mira, PARTS_READ) < 3000
+    def entries_read():
+        """The index reads entries too. A backup that begins by itself may read the last 100 once more."""
+        years.rest(mira, "index")
+        return act(mira, PARTS_READ)
+
+    assert entries_read() < 300
     act(mira, """const [edited, deleted] = await home.client.entries(value, 2, 0, "next");
         await home.client.amend(edited.key, { text: "Quince" });
         await home.client.remove(deleted)""", jonas.name)
-    assert act(mira, PARTS_READ) < 6000
+    assert entries_read() < 600
     history = years.summary(mira)
     mira.page.goto("about:blank")
 
@@ -365,7 +375,7 @@ def test_a_backup_and_a_recovery_go_on_after_a_break_and_follow_changes(world):
         const { add } = IDBObjectStore.prototype;
         let count = 0;
         IDBObjectStore.prototype.add = function (...values) {
-            if (++count > 3000) throw new DOMException("", "QuotaExceededError");
+            if (++count > 700) throw new DOMException("", "QuotaExceededError");
             return add.apply(this, values);
         };
     }""")
@@ -375,7 +385,7 @@ def test_a_backup_and_a_recovery_go_on_after_a_break_and_follow_changes(world):
     new.page.on("request", lambda request: loads.append(request.url.rpartition("/")[2]))
     new.page.reload()
     years.type_code_after_login(new, code)
-    new.see("dialog", "7,999 messages are back")
+    new.see("dialog", "1,599 messages are back")
     same([part for part in parts if part["id"] in loads], [])
     new.see(".app")
     same(years.summary(new), history)
@@ -387,8 +397,10 @@ def test_an_export_has_the_files_and_quotes_what_is_answered(world):
     send(jonas, "gone.pdf", b"lost")
     mira.see(".file", "gone.pdf")
     years.expire(world, jonas)
-    for content in b"one", bytes(range(256)) * 5000:
+    for count, content in (1, b"one"), (2, bytes(range(256)) * 5000):
         send(jonas, "Pläne.pdf", content)
+        # The first one's tick says nothing of the second, and a text does not wait for an upload.
+        until(f"{count} plans", lambda count=count: mira.find(".file", "Pläne.pdf").count() == count)
     jonas.tell(mira, "Soup?")
     mira.choose("Reply")
     mira.tell(jonas, "Yes")

@@ -112,6 +112,8 @@ def test_ending_a_link_ends_its_invitation(world):
     def only_the_personal_one_is_left():
         until("the withdrawal", lambda: [invitation["id"] for invitation in invitations(anna)] == [personal])
 
+    anna.go(f"chat/{group}/details")
+    anna.see(f"#member-{ben.name} .val")
     first = make_link(anna, group)
     second = make_link(anna, group, "Make a new link")
     has_ended(first)
@@ -135,6 +137,7 @@ def test_ending_a_link_ends_its_invitation(world):
     # The maker's browser is closed while she loses her role.
     fourth = make_link(anna, group)
     anna.page.goto("about:blank")
+    ben.see(".side button", "Switch the link off")
     ben.click(f"#member-{anna.name}")
     ben.see("dialog", "can come back by the link")
     ben.push("Make a plain member")
@@ -268,8 +271,8 @@ def test_an_invitation_opens_the_chat_and_each_may_add_the_other(world):
     ben.see(".room h1", "Anna Berg")
     anna.click(".row.new", "Ben Holm")
     anna.see("dialog", "to your contacts?")
-    anna.push("Add to contacts")
-    anna.see(".toast", "Added to your contacts")
+    with anna.glimpsing(".toast", "Added to your contacts"):
+        anna.push("Add to contacts")
     anna.tell(ben, "There you are")
     same([tab.api("GET", "contacts")["contacts"] for tab in (anna, ben)], [[ben.name], []])
 

@@ -14,19 +14,22 @@ def copies(terminal):
 
 def test_a_history_and_its_files_go_from_a_browser_to_a_terminal_and_on_to_a_browser(world):
     mira, jonas = world.pair()
-    years.fill(mira, [jonas.name], 2000, 3)
+    mira.go("")
+    # More than the terminal reads at once.
+    years.fill(mira, [jonas.name], 600, 3, part=300)
+    mira.open_chat(jonas.name)
     send(mira, "plan.pdf")
     has_copies(mira, 4)
     years.expire(world, mira)
 
     laptop = Terminal(world, mira.name)
     mira.add_device(laptop.see("/add-device").split(maxsplit=2)[-1])
-    laptop.see("* all your chats have arrived. Messages: 2001 of 2001. Files: 4 of 4.")
+    laptop.see("* all your chats have arrived. Messages: 601 of 601. Files: 4 of 4.")
     mira.go("")
     mira.see(".card", "Your other device has all your chats")
     laptop.say(f"/to {jonas.name}")
     laptop.say(f"/export {laptop.folder / 'export'}")
-    laptop.see("2001 lines and 4 of 4 files")
+    laptop.see("601 lines and 4 of 4 files")
     same(next(laptop.folder.glob("export/files/*.pdf")).read_bytes(), b"soup at eight")
     assert "newer" not in (laptop.folder / "output").read_text()
 
@@ -48,6 +51,7 @@ def test_a_terminal_and_a_browser_take_each_other_s_proof(world):
     group = mira.make_group("Coop", ada, otto)
     send(mira, "plan.pdf")
     has_copies(mira, 1)
+    years.rest(mira)
     until("a copy", lambda: copies(otto))
     years.expire(world, mira)
     # Otherwise she loads the supplied file, and answers in Ada's place.
@@ -60,6 +64,7 @@ def test_a_terminal_and_a_browser_take_each_other_s_proof(world):
 
     [copy] = copies(otto)
     copy.unlink()
+    until("all copies of the file", lambda: len(nodes.copies(world.nodes, copy.name)) == 3)
     url = world.nodes[0].url
     token = request("POST", f"{url}/v1/sessions", {"name": otto.name, "password": PASSWORD}).ok().json()["token"]
     request("DELETE", f"{url}/v1/media/{copy.name}", token=token).ok()

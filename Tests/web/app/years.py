@@ -3,7 +3,7 @@
 from .world import PASSWORD, same, until
 
 # Sending so many messages would take hours. A photo's name is the hash of its bytes.
-FILL = """const { messages, photos, bytes, chats, start } = value;
+FILL = """const { messages, photos, bytes, chats, start, part } = value;
 const { uploadFile } = await import("/files/upload.js");
 const { patiently } = await import("/files/patience.js");
 const { toBase64, toHex } = await import("/encryption/bytes.js");
@@ -15,8 +15,11 @@ const random = (length) => {
 const entries = [];
 for (let i = start; i < start + messages; i++) {
     const chat = chats[i % 2 && (i >> 1) % chats.length];
+    const id = random(16);
+    // The last bytes of an id decide whether a part ends: see `Cutter`.
+    if (part) id.set([0, (i + 1) % part && 1], 14);
     const entry = {
-        chat, author: chat, type: "text", atMs: Date.now() - 3e11 + i * 1e6, message: toBase64(random(16)),
+        chat, author: chat, type: "text", atMs: Date.now() - 3e11 + i * 1e6, message: toBase64(id),
         text: `Egg ${i}! ${i % 5000 ? "The hens are back. ".repeat(i % 5) : "Marmalade"}`,
     };
     if (Math.floor((i - start + 1) * photos / messages) > Math.floor((i - start) * photos / messages)) {
@@ -53,18 +56,19 @@ def act(tab, body, value=None):
         f"async (value) => {{ const {{ home }} = document.querySelector('.app'); {body} }}", value)
 
 
-def fill(tab, chats, messages, photos, photo_bytes=30_000, start=0):
-    """Half of the messages are in the first chat."""
+def fill(tab, chats, messages, photos, photo_bytes=30_000, start=0, part=0):
+    """Half of the messages are in the first chat. With `part`, at least 256, each part of a backup or a transfer has
+    that many. Otherwise the parts end by chance."""
     step = min(messages, 2000)
     for at in range(0, messages, step):
         act(tab, FILL, {
             "messages": step, "photos": photos * step // messages, "bytes": photo_bytes, "chats": chats,
-            "start": start + at})
+            "start": start + at, "part": part})
 
 
 def rest(tab, *kinds):
-    """Waits until the page has done its chores."""
-    for kind in kinds or ["file", "index"]:
+    """Waits until the page has done its chores. Those of the index can add some for files."""
+    for kind in kinds or ["index", "file"]:
         until(f"no chore {kind}", lambda kind=kind: not act(tab, HAS_CHORE, kind))
 
 
@@ -108,6 +112,14 @@ def show_code(tab, row="Make a code"):
 def use_code(tab):
     tab.click("#kept")
     tab.enter_password(PASSWORD)
+
+
+def make_code(tab, toast="Your chats are saved"):
+    code = show_code(tab)
+    with tab.glimpsing(".toast", toast):
+        use_code(tab)
+    tab.see_no("dialog")
+    return code
 
 
 def type_code_after_login(tab, code):
