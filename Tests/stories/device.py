@@ -8,6 +8,7 @@ from released.samples.terminal import Terminal
 
 LINE = re.compile(r"#(\d+) .*?(page\d+x-\d+-\w+-\w+)(?:.*?  (…|✓✓|✓|✗|expired))?")
 ADVICE = re.compile(r"/(?:trust|verify) (\w+)(?:$|\. Then)|check them with /to (\S+)", re.MULTILINE)
+LOST_CHANGE = re.compile(r"your change of #(\d+) has not reached")
 Line = collections.namedtuple("Line", "number text mark")
 
 
@@ -17,6 +18,10 @@ class Device:
         self.terminal = self.region = None
         self.earlier_output = ""
         self.lines = []
+        # The texts that /copy-chats has brought. They stand behind those that the device had.
+        self.copied = set()
+        # The texts that an admin has deleted here, or on the source of its history.
+        self.deleted = set()
         self.looked_at = self.advised_at = 0
 
     def start(self, region, *options):
@@ -79,8 +84,12 @@ class Device:
         return next((line for line in self.lines if line.text == text), None)
 
     def follow_advice(self):
-        """Trusts the groups and new holders for which messages wait. After a loss of data, it trusts all people."""
+        """Trusts the groups and new holders for which messages wait. After a loss of data, it trusts all people.
+
+        It also repeats a deletion that has not reached everybody."""
         output = self.output()
+        for number in LOST_CHANGE.findall(output, self.advised_at):
+            self.terminal.enter(f"/delete-for-all #{number}")
         for user, group in ADVICE.findall(output, self.advised_at):
             if group or self.world.model.has_gone_back or f"the name {user} has a new holder" in output:
                 self.terminal.enter(f"/trust {user or group}")

@@ -138,6 +138,9 @@ def risk_messages(model, region, since):
     for message in model.messages:
         if message.time > since:
             message.at_risk += [reader for reader in message.due if region in (reader.home, message.chat.home)]
+        # A lost deletion may come too late for a device that was away.
+        if message.deletion and message.deletion.time > since:
+            message.deletion.due.clear()
 
 
 def lose_files(model, region, since):

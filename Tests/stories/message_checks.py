@@ -96,12 +96,30 @@ def kind_of(message):
     return "a group's message" if isinstance(message.chat, Group) else "a message"
 
 
+def awaits_deletion(world, time, message):
+    """A device that was away may need the admin's for a repair, and asks the group who its admins are."""
+    model, deletion, group = world.model, message.deletion, message.chat
+    has_stayed = model.groups.get(group.name) is group and model.device_owners.get(time) in group.members
+    has_admin = group.admin is model.device_owners[deletion.device] and is_watched(world, deletion)
+    is_recent = deletion.time > max(model.pauses, default=0)
+    return time in deletion.due and has_stayed and has_admin and is_recent and not model.silent
+
+
+def deletions(world):
+    for message in world.model.deleted():
+        for time, device in world.devices.items():
+            is_due = message.text in device.deleted or awaits_deletion(world, time, message)
+            if is_due and device in world.connected() and device.line(message.text):
+                yield Finding("what an admin has deleted is gone", f"{device.name} shows {message.text}")
+
+
 def arrivals(world):
     """What must happen before the next step. That keeps stories repeatable."""
     model, connected = world.model, world.connected()
     for device in connected:
         if not device.is_connected():
             yield Finding("a device connects", device.name)
+    yield from deletions(world)
     for message in model.messages:
         is_new = message.time == model.now - 1
         if model.silent == message.chat.home and mark(world, message) == "…" and is_watched(world, message):
@@ -155,7 +173,8 @@ def histories(world):
         device, latest = world.devices[time], {}
         shown = [messages[line.text] for line in device.lines if line.text in messages]
         for message in shown:
-            detail, stream = f"{device.name} shows {message.text}", (message.device, message.chat)
+            detail = f"{device.name} shows {message.text}"
+            stream = message.device, message.chat, message.text in device.copied
             if shown.count(message) > 1:
                 yield Finding("a message is shown once", detail)
             if message.time < latest.get(stream, 0):

@@ -100,6 +100,16 @@ class Region(Owner):
 
 
 @record
+class Deletion:
+    """An admin's."""
+
+    time: int
+    device: int
+    # The devices that must carry it out, also if they are away.
+    due: set[int]
+
+
+@record
 class Message:
     text: str
     time: int
@@ -115,6 +125,7 @@ class Message:
     at_risk: list[Account] = field(default_factory=list)
     # Those who have got a seat in its group since. If they had one before, they count as former members.
     newcomers: list[Account] = field(default_factory=list)
+    deletion: Deletion | None = None
 
 
 def password(time):
@@ -192,6 +203,9 @@ class Model:
             text=self.text(name, to), time=self.now, author=author, device=author.devices[-1], chat=chat,
             due={reader: list(reader.devices) for reader in readers}, allowed=[author, *readers, *others],
             has_file=has_file))
+
+    def deleted(self):
+        return [message for message in self.messages if message.deletion]
 
     def may_be_removed(self, made):
         """A login that never connects can go after 30 days and a week's warning, which takes three pauses."""

@@ -34,7 +34,7 @@ class World(contextlib.ExitStack):
         self.model, self.sign_on = Model(), None
         self.ahead, self.clock_words = datetime.timedelta(), ["env", "-i"]
         # These are by the time of the step. A result is a token, a code, a group's id or the like.
-        self.devices, self.results, self.saved_chats = {}, {}, {}
+        self.devices, self.results, self.saved_chats, self.saved_deletions = {}, {}, {}, {}
         self.findings = []
         # Accounts with their namesakes. A second restore need not ask for --drop-names again.
         self.dropped_on_request = set()

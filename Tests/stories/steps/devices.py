@@ -36,8 +36,10 @@ def use_code(world, account, device, *options):
 def expect_saved_chats(world, account, device):
     device.start(account.home)
     device.look()
-    missing = sorted(text for text in world.saved_chats.get(account.saved, []) if not device.line(text))
+    saved = {*world.saved_chats.get(account.saved, [])} - {message.text for message in world.model.deleted()}
+    missing = sorted(text for text in saved if not device.line(text))
     world.expect(not missing, "saved chats come back", f"{device.name} lacks {missing}")
+    device.deleted.update(world.saved_deletions.get(account.saved, []))
 
 
 def require_take_back(world):
@@ -125,6 +127,7 @@ class SaveChats(Step):
     def perform(self, world):
         lines = world.device(self.name).lines
         world.saved_chats[world.model.now] = {line.text for line in lines if line.mark in (None, "✓", "✓✓")}
+        world.saved_deletions[world.model.now] = {*world.device(self.name).deleted}
         world.keep(recovery(world, self.name, self.verb))
 
     def note(self, model):
