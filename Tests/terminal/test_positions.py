@@ -10,6 +10,7 @@ import sys
 import pytest
 
 from harness import build
+from harness.waiting import wait_for
 from terminal.test_failures import Device
 from terminal.test_pipes import pipe
 
@@ -55,6 +56,23 @@ def test_the_chat_cleans_a_gif_and_a_recording_and_warns_of_a_photo_in_a_documen
     files = received(bob, 3)
     assert files["place.gif"] == b"".join(PICTURE)
     assert files["place.wav"][8:] == form + sound[-1608:]
+
+
+def test_the_chat_warns_before_it_forwards_what_may_have_a_position(pair, tmp_path):
+    alice, bob = pair
+    (tmp_path / "plan.txt").write_text("soup at eight")
+    names = "place.gif", "plain.gif", "place.pdf", "plan.txt"
+
+    def warned(device):
+        printed = pipe(device, *(f"/forward #{number} alice" for number in range(1, 5))).stdout
+        return [name for number, name in enumerate(names, 1) if f"#{number} goes with its metadata" in printed]
+
+    for name in names:
+        alice.roost("send", "bob", "--file", tmp_path / name)
+    received(bob, 4)
+    wait_for("a copy of each file", lambda: pipe(bob, "/storage") and len(list(bob.folder.glob("**/files/[!.]*"))) == 4)
+    assert warned(bob) == ["place.gif", "place.pdf"]
+    assert not list(bob.folder.glob("**/uploads/forwarded"))
 
 
 def test_a_script_sends_the_same_bytes_and_is_warned(pair, tmp_path):

@@ -1,4 +1,5 @@
 import { join, utf8 } from "../encryption/bytes.js";
+import { crc32 } from "./crc32.js";
 
 // Writes a ZIP file without compression, as in sections 4.3.7, 4.3.12 and 4.3.16 of PKWARE's APPNOTE.TXT.
 
@@ -6,21 +7,18 @@ import { join, utf8 } from "../encryption/bytes.js";
 const bytesMax = 2 ** 30;
 const filesMax = 60_000;
 const namesAreUTF8 = 1 << 11;
-const remainders = Uint32Array.from({ length: 256 }, (_, byte) =>
-    Array.from({ length: 8 }).reduce((/** @type {number} */ sum) => (sum >>> 1) ^ (sum & 1 ? 0xedb88320 : 0), byte));
 
 /** @param {string} widths A digit for the bytes of each value. @param {...number} values @returns {Uint8Array} */
 const littleEndian = (widths, ...values) => Uint8Array.from(
     values.flatMap((value, i) => Array.from({ length: Number(widths[i]) }, (_, byte) => (value >>> (8 * byte)) & 255)));
 
 /** @param {Blob} blob @returns {Promise<number>} */
-async function crc32(blob) {
-    let sum = -1;
+async function checksumOf(blob) {
+    let sum = 0;
     for (let at = 0; at < blob.size; at += 2 ** 20) {
-        const bytes = new Uint8Array(await blob.slice(at, at + 2 ** 20).arrayBuffer());
-        for (let i = 0; i < bytes.length; i++) sum = (sum >>> 8) ^ remainders[(sum ^ bytes[i]) & 255];
+        sum = crc32(new Uint8Array(await blob.slice(at, at + 2 ** 20).arrayBuffer()), sum);
     }
-    return ~sum;
+    return sum;
 }
 
 /** @param {Date} at @returns {number} Its local time, in the format of MS-DOS. */
@@ -41,7 +39,7 @@ export class Zip {
     /** @param {string} path @param {Blob} content @param {number} atMs @returns {Promise<void>} */
     async add(path, content, atMs) {
         const [name, { size }] = [utf8(path), content];
-        const [time, sum] = [dosTime(new Date(atMs)), await crc32(content)];
+        const [time, sum] = [dosTime(new Date(atMs)), await checksumOf(content)];
         const fields = littleEndian("222444422", 20, namesAreUTF8, 0, time, sum, size, size, name.length, 0);
         const head = join(littleEndian("4", 0x04034b50), fields, name);
         this.#directory.push(

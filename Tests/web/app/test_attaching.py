@@ -27,6 +27,14 @@ STORED_DRAFT = """([user, chat]) => new Promise((resolve) => {
         result.close();
     };
 })"""
+# As an app does that takes any picture for a preview.
+SEND_WITH_PREVIEW = """async ([to, content, preview]) => {
+    const { home } = document.querySelector(".app");
+    const { uploadFile } = await import("/files/upload.js");
+    const stored = await uploadFile(home.api, new Blob([Uint8Array.from(content)]), {});
+    const file = { ...stored, name: "hens.avi", preview: Uint8Array.from(preview) };
+    await home.send({ to, body: { text: "", file } });
+}"""
 MIDDLE_PIXEL = f"""() => {{
     const context = new OffscreenCanvas(1, 1).getContext("2d");
     context.drawImage({playing.VIDEO}, 0, 0, 1, 1);
@@ -177,6 +185,55 @@ def test_a_forwarded_file_does_not_pass_its_position_on(world):
     jonas.click("dialog .main")
     jonas.click("dialog button", "Send the original")
     mira.see(".msg:has(.forwarded)", "hens.avi")
+
+
+def test_a_forward_cleans_the_preview_and_asks_once_in_each_dialog(world):
+    mira, jonas = world.pair()
+    mira.tell(jonas, "Hello")
+    jonas.tell(mira, "Go on")
+    jonas.make_group("Notes")
+    jonas.open_chat(mira.name)
+    photo = photos.take(world.folder, "hen.jpg")
+    mira.page.evaluate(SEND_WITH_PREVIEW, [jonas.name, list(AVI["buffer"]), list(photo.read_bytes())])
+    jonas.see(".file", "hens.avi")
+    jonas.choose("Forward")
+    jonas.click(".targets .row", "Notes")
+    jonas.click(".targets .row", mira.name)
+    jonas.click("dialog .main")
+    jonas.click("dialog button", "Send the original")
+    jonas.see_no("dialog")
+    mira.see(".msg:has(.forwarded)", "hens.avi")
+    preview = mira.page.evaluate("[...document.querySelector('.app').home.list[0].last.file.preview]")
+    photos.check_cleaned(bytes(preview), photo)
+
+    # The same message, as a chat that stays open holds it.
+    jonas.page.evaluate("window.entry = document.querySelector('.app').home.list[0].last")
+    for answer in "Send the original", "Do not send":
+        jonas.page.evaluate("""() => void import("/screens/chat/forward.js").then(({ forward }) =>
+            forward(document.querySelector(".app").home, [entry], new AbortController().signal))""")
+        jonas.click(".targets .row", "Notes")
+        jonas.click("dialog .main")
+        jonas.click("dialog button", answer)
+        if answer != "Do not send":
+            jonas.see_no("dialog")
+    jonas.see("dialog [role=alert]", "Nothing was sent")
+
+
+def test_a_document_may_tell_a_place(world):
+    mira, jonas = world.pair(**PHONE)
+    jonas.tell(mira, "Where?")
+    hint = "does not look into documents"
+    mira.attach(photos.take(world.folder, "hen.jpg"))
+    mira.see(".composer", "Without location")
+    mira.see_no(".composer .hint", hint)
+    mira.attach({"name": "walk.gpx", "mimeType": "", "buffer": b"<gpx/>"})
+    mira.see(".composer .hint", hint)
+    mira.say("")
+    mira.see(".file", "walk.gpx")
+    mira.see_no(".composer .hint", hint)
+    jonas.see(".file", "walk.gpx")
+    jonas.choose("Forward")
+    jonas.see("dialog .hint", hint)
 
 
 def test_a_missing_codec_is_named_to_both(world):

@@ -41,11 +41,17 @@ const matroska = (type, codec = "V_VP9") => element("\x1aE\xdf\xa3") + element("
     element("\x1fC\xb6u", element("\xa3", "media")), element("\x12T\xc3g", "secret"));
 
 /** @param {number} tag That of the entry which points at the secret. */
-function tiff(tag) {
+function tiff(tag, more = "") {
     const entries = [[262, 1], [273, 8], [279, 6], [tag, 14]]
         .map(([tag, value]) => u32((tag << 16) | 4) + u32(1) + u32(value));
-    return `MM\0*${u32(20)}media!secret\0\x04${entries.join("")}${u32(0)}`;
+    return `MM\0*${u32(20)}media!secret\0\x04${entries.join("")}${u32(0)}${more}`;
 }
+
+/** @param {number} count How often the picture names the same bytes of `idat`. */
+const inlineHeic = (count) => box("ftyp", "heic") + box("meta", u32(0), box("hdlr", u32(0), u32(0), "pict"),
+    box("iinf", u32(0), "\0\x01", box("infe", "\x02\0\0\0\0\x01\0\0hvc1")),
+    box("iloc", "\x01\0\0\0\x04\0\0\x01\0\x01\0\x01", u32(count), u32(500).repeat(count)),
+    box("idat", "media".repeat(100), "secret"));
 
 /** @param {string} flags @param {string} content Of one segment. */
 const page = (flags, content) => `OggS\0${flags}${"\0".repeat(20)}\x01${String.fromCharCode(content.length)}${content}`;
@@ -54,7 +60,8 @@ const ape = `secretAPETAGEX${[2000, 38, 1, 0, 0, 0].map(le32).join("")}`;
 // The shortest frames: 8 kbit/s at 24 kHz.
 const mp3 = "\xff\xf3\x14\0media".padEnd(24);
 const aac = "\xff\xf1\x50\x80\x01\x9f\xfcmedia";
-const flac = `fLaC${u32(34)}${"i".repeat(34)}\x86\0\0\x06secretmedia\x27\xd9`;
+// Each "b" stands for two channels, where they are counted.
+const flac = `fLaC${u32(34)}${"b".repeat(34)}\x86\0\0\x06secretmedia\x27\xd9`;
 const id3v1 = "TAGsecret".padEnd(128);
 const jpeg = "\xff\xd8\xff\xe1secret";
 
@@ -65,6 +72,7 @@ const cleanable = {
     gif: "GIF89a1234\0\0\0!\xfe\x06secret\0,12345678\0\x02\x05media\0;secret",
     jpegXl: box("JXL ", "\r\n\x87\n") + box("Exif", "secret") + box("jxlc", "media") + box("brob", "secret"),
     mpeg4: mp4v("\x20"),
+    inlineHeic: inlineHeic(1),
     mp3: `${id3}${id3}\0\0${mp3}${ape}${id3v1}`,
     joinedMp3: (id3 + mp3 + id3v1).repeat(2),
     mp3BehindZeros: `\0\0${id3}${mp3}`,
@@ -115,6 +123,12 @@ test("a file that may keep a position never counts as cleaned, and is known by i
         same([await cleaned(bytes), await mayHaveMetadata(new File([bytes], "file"))], [undefined, true], name);
     }
 });
+
+for (const [name, content] of Object.entries({
+    "a raw picture in a maker's note": tiff(34_665, "sensor".repeat(20)),
+    "a FLAC with three channels": flac.replace("b".repeat(34), "d".repeat(34)),
+    "a HEIC that names the same bytes again and again": inlineHeic(100),
+})) test(`${name} is not cleaned`, async () => same(!!await cleaned(bytesOf(content)), false));
 
 test("an unknown sound is known by its type or its ending", async () => {
     for (const [name, type] of [["a", "audio/x-new"], ["a.ape", ""], ["a.mp3", ""]]) {

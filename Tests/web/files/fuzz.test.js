@@ -55,6 +55,38 @@ test("a photo without pixels does not count as cleaned", async () => {
     same(await cleaned(bytesOf(riff("RIFF", `WEBP${riff("VP8X", "")}`))), undefined);
 });
 
+test("a WebP whose length leaves its picture out does not count as cleaned", async () => {
+    for (const length of "\0\x16") same(await cleaned(bytesOf(`RIFF${length}${photos[2].slice(5)}`)), undefined);
+});
+
+const scan = `${jpeg("\xda", "scan")}pixels`;
+const frame = `\xff\xd8${scan}\xff\xd9`;
+
+test("a film of JPEGs does not become its first frame, but a photo loses its second picture", async () => {
+    for (const gap of ["", "\0\0\xff"]) same(await cleaned(bytesOf(frame + gap + frame)), undefined);
+    same(await cleaned(bytesOf(`\xff\xd8${jpeg("\xe2", "MPF\0")}${scan}\xff\xd9${frame}`)), bytesOf(frame));
+});
+
+test("a JPEG without its end does not count as cleaned", async () => {
+    for (const rest of ["secret", `${jpeg("\xd8", "secret")}\xff\xd9`]) {
+        same(await cleaned(bytesOf(`\xff\xd8${scan}${rest}`)), undefined);
+    }
+});
+
+test("a picture of too many parts is given up", async () => {
+    const pictures = (/** @type {number} */ count) => [
+        `\xff\xd8${jpeg("\xfe", "").repeat(count)}${scan}\xff\xd9`,
+        `\x89PNG\r\n\x1a\n${png("tEXt", "").repeat(count)}${png("IEND", "")}`,
+        `RIFF\x0c\0${count > 0 ? "\x08" : "\0"}\0WEBP${riff("VP8 ", "")}${riff("XMP ", "").repeat(count)}`,
+        `GIF89a1234\0\0\0${"!\xfe\0".repeat(count)},12345678\0\x02\0;`,
+    ].map(async (content) => !!await cleaned(bytesOf(content)));
+    same(await Promise.all([...pictures(0), ...pictures(1 << 16)]), [true, false].flatMap((is) => Array(4).fill(is)));
+});
+
+test("a PNG's orientation gets the right checksum", async () => {
+    holds(String.fromCharCode(...await cleaned(bytesOf(photos[1])) ?? []).includes("\xd6\x67\x4b\x69"), "zlib's sum");
+});
+
 const front = "\x1a\x45\xdf\xa3\x80\x18\x53\x80\x67\xff\x16\x54\xae\x6b\x80";
 const cluster = "\x1f\x43\xb6\x75\xff\xe7\x82\x03\xe8\xa3\x85\x81\0\0\0\x55";
 

@@ -6,7 +6,7 @@ import RoostCore
 ///
 /// A copy is on disk before the transaction that names it, and goes after the one that ends its upload.
 extension RoostClient {
-    private var copies: URL { directory.appending(path: "uploads") }
+    var copies: URL { directory.appending(path: "uploads") }
 
     func copyPath(of file: OutgoingFile) -> String { copies.appending(path: "\(file.number)/file").path }
 

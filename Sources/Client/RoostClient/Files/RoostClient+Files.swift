@@ -30,7 +30,8 @@ extension RoostClient {
     ///
     /// JPEG, PNG, WebP, GIF, HEIC, AVIF, MP4, M4A, MOV, WebM, MKV and WAV keep only their pictures, sound, colours and
     /// orientation. Other kinds of files stay as they are. The answer is false for a damaged picture, for the other
-    /// formats of cameras, for a video with subtitles or fragments, and for a PDF that holds a photo with a position.
+    /// formats of cameras and recorders, for a video with subtitles or fragments, and for a PDF that holds a photo with
+    /// a position.
     public static func canRemoveMetadata(of url: URL) throws(Failure) -> Bool {
         do {
             return try FileCopy.canRemoveMetadata(of: url.absoluteURL.path)

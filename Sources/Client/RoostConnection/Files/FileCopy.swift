@@ -7,7 +7,7 @@ package enum FileCopy {
     package static let cleanableFormats: String =
         "only undamaged JPEG, PNG, WebP, GIF and WAV files can be cleaned, and most HEIC, AVIF, MP4, MOV and WebM files"
     /// A photo or a video is cleaned in memory.
-    private static let photoBytesMax = 256 << 20
+    package static let photoBytesMax: Int = 256 << 20
 
     /// Writes a new file that only its owner can read, and syncs it. `source` is a path, which need not be UTF-8.
     package static func make(of source: [UInt8], at target: String, removingMetadata: Bool) throws(TransferFailure) {

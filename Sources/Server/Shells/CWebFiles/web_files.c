@@ -218,6 +218,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/files/copies.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/files/crc32.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/files/description.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/files/download.js"

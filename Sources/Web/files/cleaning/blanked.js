@@ -2,7 +2,7 @@
 
 const windowBytes = 64 * 1024;
 // These bound the work for an odd file. A video has a few parts for each second, and an MP3 has 38 frames.
-const partsMax = 1 << 16;
+export const partsMax = 1 << 16;
 const readsMax = 1 << 19;
 const passesMax = 4;
 const spareWindows = 4096;
@@ -76,6 +76,10 @@ export class Blanked extends Reader {
     put(start, bytes) {
         need(start + bytes.length <= this.size && this.#parts.length < partsMax);
         this.#parts.push({ start, end: start + bytes.length, bytes });
+    }
+
+    get keptBytes() {
+        return this.#joined().reduce((sum, { start, end }) => sum + end - start, 0);
     }
 
     /** @returns {BlobPart[]} */

@@ -107,9 +107,12 @@ class Cleaning {
         if (meta.handler(4) !== "pict") return false;
         this.#open(meta, 4);
         let inline = /** @type {Box | undefined} */ (undefined);
+        let inlineBytes = 0;
         for (const { isInline, start, end } of extentsOf(meta, freeRecords(meta))) {
             if (isInline) {
                 inline ??= meta.child("idat", 4);
+                inlineBytes += end - start;
+                need(inlineBytes <= meta.content.length);
                 inline.keep(start, end);
             } else this.#need([start, end]);
             this.#hasMedia = true;

@@ -1,4 +1,4 @@
-import { need } from "./blanked.js";
+import { need, partsMax } from "./blanked.js";
 import { textAt } from "./letters.js";
 
 const blocks = { picture: 0x2c, extension: 0x21, end: 0x3b };
@@ -13,10 +13,10 @@ const paletteBytes = (flags) => (flags & 0x80 ? 3 << ((flags & 7) + 1) : 0);
 export function cleanGif(bytes) {
     let at = 13 + paletteBytes(bytes[10]);
     const parts = [bytes.subarray(0, at)];
-    while (at < bytes.length && bytes[at] !== blocks.end) {
+    for (let count = 0; at < bytes.length && bytes[at] !== blocks.end; count++) {
         const start = at;
         const isPicture = bytes[at] === blocks.picture;
-        need(isPicture || bytes[at] === blocks.extension);
+        need(count < partsMax && (isPicture || bytes[at] === blocks.extension));
         const name = textAt(bytes, at + 3, 11);
         const isKept = isPicture || bytes[at + 1] === extensions.timing
             || (bytes[at + 1] === extensions.application && applications.includes(name));

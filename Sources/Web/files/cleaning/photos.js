@@ -1,4 +1,6 @@
 import { join } from "../../encryption/bytes.js";
+import { crc32 } from "../crc32.js";
+import { need, partsMax } from "./blanked.js";
 import { bytesOf, holds, textAt, viewOf } from "./letters.js";
 
 // Cleans JPEG, PNG and WebP. Only the parts that draw the picture are copied.
@@ -10,9 +12,10 @@ const pngChunks = [
     "IHDR", "PLTE", "IDAT", "IEND", "tRNS", "gAMA", "cHRM", "sRGB", "iCCP", "sBIT", "cICP", "mDCV", "cLLI", "pHYs",
     "bKGD", "acTL", "fcTL", "fdAT",
 ];
-const webpChunks = ["VP8 ", "VP8L", "ALPH", "ANIM", "ANMF", "ICCP"];
+const webpPictures = ["VP8 ", "VP8L", "ANMF"];
+const webpChunks = [...webpPictures, "ALPH", "ANIM", "ICCP"];
 const webpFlags = { exif: 0x08, xmp: 0x04 };
-const markers = { end: 0xd9, scan: 0xda, jfif: 0xe0, exif: 0xe1, colours: 0xe2, adobe: 0xee };
+const markers = { start: 0xd8, end: 0xd9, scan: 0xda, jfif: 0xe0, exif: 0xe1, colours: 0xe2, adobe: 0xee };
 
 /** @param {number} value */
 function uint32(value, isLittleEndian = false) {
@@ -23,7 +26,7 @@ function uint32(value, isLittleEndian = false) {
 
 /** @param {Uint8Array} bytes @param {number} start @param {number} end */
 function part(bytes, start, end) {
-    if (end < start || end > bytes.length) throw new RangeError("the picture is damaged");
+    need(start <= end && end <= bytes.length);
     return bytes.subarray(start, end);
 }
 
@@ -49,25 +52,41 @@ function orientationOnly(exif) {
     return undefined;
 }
 
-/** @param {Uint8Array} bytes @returns {Uint8Array[] | undefined} */
+/**
+ * One that is cut off is refused: nothing tells its last pixels from what was appended.
+ *
+ * @param {Uint8Array} bytes
+ * @returns {Uint8Array[]}
+ */
 export function cleanJpeg(bytes) {
     const view = viewOf(bytes);
     const parts = [bytes.subarray(0, 2)];
-    let hasScan = false;
-    for (let at = 2; at < bytes.length;) {
-        if (bytes[at] !== 0xff) return undefined;
+    let [hasScan, announcesMore] = [false, false];
+    for (let at = 2, count = 0; ; count++) {
+        need(bytes[at] === 0xff && count < partsMax);
         // Any number of these bytes may stand before a marker.
         while (bytes[at + 1] === 0xff) at++;
         const marker = bytes[at + 1];
-        if (marker === markers.end) return hasScan ? [...parts, bytes.subarray(at, at + 2)] : undefined;
+        if (marker === markers.end) {
+            // A photo announces its further pictures. Others are the frames of Motion JPEG.
+            need(hasScan && (announcesMore || !beginsJpeg(bytes.subarray(at + 2))));
+            return [...parts, bytes.subarray(at, at + 2)];
+        }
+        need(marker !== markers.start);
         hasScan ||= marker === markers.scan;
+        announcesMore ||= marker === markers.colours && holds(bytes, "MPF\0", at + 4);
         const end = at + 2 + view.getUint16(at + 2);
         const content = keptOfSegment(marker, part(bytes, at + 4, end));
         if (content) parts.push(Uint8Array.of(0xff, marker, ...uint32(content.length + 2).subarray(2)), content);
         at = marker === markers.scan ? endOfScan(bytes, end) : end;
         if (at > end) parts.push(bytes.subarray(end, at));
     }
-    return hasScan ? parts : undefined;
+}
+
+/** @param {Uint8Array} bytes Padding may come first. */
+function beginsJpeg(bytes) {
+    const at = bytes.findIndex((byte) => byte !== 0 && byte !== 0xff);
+    return bytes[at - 1] === 0xff && bytes[at] === markers.start;
 }
 
 /** @param {number} marker @param {Uint8Array} content */
@@ -106,7 +125,8 @@ function endOfScan(bytes, start) {
 export function cleanPng(bytes) {
     const view = viewOf(bytes);
     const parts = [bytes.subarray(0, pngHead.length)];
-    for (let at = pngHead.length; ;) {
+    for (let at = pngHead.length, count = 0; ; count++) {
+        need(count < partsMax);
         const type = textAt(bytes, at + 4, 4);
         const chunk = part(bytes, at, at + 12 + view.getUint32(at));
         const exif = type === "eXIf" && orientationOnly(chunk.subarray(8, -4));
@@ -119,23 +139,15 @@ export function cleanPng(bytes) {
     }
 }
 
-/** @param {Uint8Array} bytes */
-function crc32(bytes) {
-    let crc = ~0;
-    for (const byte of bytes) {
-        crc ^= byte;
-        for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0);
-    }
-    return ~crc >>> 0;
-}
-
 /** @param {Uint8Array} bytes @returns {Uint8Array[] | undefined} */
 export function cleanWebp(bytes) {
     const view = viewOf(bytes);
     const parts = [bytesOf("WEBP")];
     /** @type {Uint8Array | undefined} */
     let header;
-    for (let at = 12; at < 8 + view.getUint32(4, true);) {
+    let hasPicture = false;
+    for (let at = 12, count = 0; at < 8 + view.getUint32(4, true); count++) {
+        need(count < partsMax);
         const [type, length] = [textAt(bytes, at, 4), view.getUint32(at + 4, true)];
         const chunk = part(bytes, at, at + 8 + length + (length % 2));
         const exif = type === "EXIF" && orientationOnly(chunk.subarray(8, 8 + length));
@@ -148,7 +160,9 @@ export function cleanWebp(bytes) {
             header[8] |= webpFlags.exif;
             parts.push(bytesOf(type), uint32(exif.length, true), exif);
         } else if (webpChunks.includes(type)) parts.push(chunk);
+        hasPicture ||= webpPictures.includes(type);
         at += chunk.length;
     }
+    need(hasPicture);
     return [bytesOf("RIFF"), uint32(parts.reduce((sum, { length }) => sum + length, 0), true), ...parts];
 }

@@ -5,7 +5,7 @@ import { bytesOf, holds, textAt, viewOf } from "./letters.js";
 // sound from a video. A cover is a photo.
 
 const partsMax = 1024;
-const flacBlocks = { last: 0x80, infoBytes: 34 };
+const flacBlocks = { last: 0x80, infoBytes: 34, channelsAt: 20 };
 const pieceBytes = 1 << 20;
 /** Of MP3, by their codes in a frame's header: in kbit/s for MPEG-1 and for later versions, and in Hz for MPEG-1. */
 const bitRates = {
@@ -137,6 +137,9 @@ async function hasOnlyFlacFrames(file, start) {
 async function cleanFlac(sound) {
     const file = new Reader(sound);
     need(holds(await file.read(5, 3), `\0\0${String.fromCharCode(flacBlocks.infoBytes)}`));
+    // With more than two channels, a comment may say which is which.
+    const channels = 1 + (((await file.read(flacBlocks.channelsAt, 1))[0] >> 1) & 7);
+    need(channels <= 2);
     let at = 4;
     for (let count = 0, isLast = false; !isLast; count++) {
         const head = await file.read(at, 4);

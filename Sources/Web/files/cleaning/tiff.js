@@ -86,5 +86,7 @@ export async function cleanTiff(picture) {
         need(!pages.has(next) && pages.add(next).size <= pagesMax);
         next = await cleanPage(file, next, isLittleEndian, spend);
     } while (next > 0);
+    // Phase One and Leaf show only a preview as a page. The data of their sensor lie in tags of their own.
+    need(2 * file.keptBytes >= file.size);
     return file.finish();
 }

@@ -15,13 +15,14 @@ import { untilClosed } from "./ended.js";
  * @param {object} question
  * @param {string} question.title
  * @param {string} question.about What goes there.
+ * @param {string} [question.hint]
  * @param {string} question.deed
  * @param {boolean} [question.isSingle]
  * @param {AbortSignal} [question.signal] Closes the dialog.
  * @param {(chat: string, closed: AbortSignal) => Promise<unknown>} question.take It can be tried again after a failure.
  * @returns {Promise<boolean>}
  */
-export async function chooseChats(home, { title, about, deed, isSingle, signal, take }) {
+export async function chooseChats(home, { title, about, hint, deed, isSingle, signal, take }) {
     const rows = make("div", { class: "rows targets" });
     const boxes = () => [...rows.querySelectorAll("input")];
     const filter = make("input", { id: "forward-to", type: "search", autocomplete: "off", dir: "auto" });
@@ -61,7 +62,10 @@ export async function chooseChats(home, { title, about, deed, isSingle, signal, 
     };
     openForm({
         title, deed, save,
-        content: [make("p", { class: "cut soft", dir: "auto" }, about), field(t("Search"), filter), rows],
+        content: [
+            make("p", { class: "cut soft", dir: "auto" }, about), hint && make("p", { class: "hint" }, hint),
+            field(t("Search"), filter), rows,
+        ],
     });
     await untilClosed(/** @type {HTMLDialogElement} */ (filter.closest("dialog")), signal);
     closed.abort();

@@ -4,12 +4,14 @@ import { albumOf } from "../../history/album.js";
 import { t, tCount } from "../../languages/text.js";
 import { preview } from "../home/sentences.js";
 import { newAlbum } from "../media/albums.js";
-import { loadToForward } from "../media/exposure.js";
+import { documentHint, loadToForward, seemsDocument } from "../media/exposure.js";
 import { chooseChats } from "./chat-choice.js";
 
 /** @typedef {import("../home/home.js").Home} Home */
 /** @typedef {import("../../history/entry.js").Entry} Entry */
 /** @typedef {import("../../history/body.js").Draft} Draft */
+/** @typedef {import("../../history/body.js").NamedFile} NamedFile */
+/** @typedef {import("../media/exposure.js").Loaded} Loaded */
 
 /**
  * Asks to which chats copies of messages go. Resolves with whether they have gone.
@@ -21,14 +23,21 @@ import { chooseChats } from "./chat-choice.js";
 export async function forward(home, entries, signal) {
     /** @type {Map<string, Copies>} */
     const copies = new Map();
+    /** One cleaning of a file, and one answer about it, serve for all chats. */
+    const loaded = /** @type {Map<NamedFile, Loaded>} */ (new Map());
     const isDone = await chooseChats(home, {
         title: t("Forward to"), deed: t("Forward"), signal,
         about: entries.length === 1 ? preview(home, entries[0])
             : tCount(entries.length, "{count} message", "{count} messages"),
+        hint: entries.some(({ file }) => file && seemsDocument(file)) ? documentHint() : undefined,
         take(to, closed) {
             const own = copies.get(to) ?? new Copies(home, entries, to);
             copies.set(to, own);
-            return own.send(closed);
+            return own.send(closed, async (file) => {
+                const known = loaded.get(file) ?? await loadToForward(home, file, closed);
+                loaded.set(file, known);
+                return known;
+            });
         },
     });
     if (isDone) toast(t("Forwarded"));
@@ -62,12 +71,16 @@ class Copies {
         return this.#sent > 0;
     }
 
-    /** @param {AbortSignal} signal No message leaves before the server has all files, or after this has aborted. */
-    async send(signal) {
+    /**
+     * @param {AbortSignal} signal No message leaves before the server has all files, or after this has aborted.
+     * @param {(file: NamedFile) => Promise<Loaded>} load
+     */
+    async send(signal, load) {
         const home = this.#home;
         for (const entry of this.#entries.slice(this.#drafts.length)) {
             signal.throwIfAborted();
-            const draft = await draftOf(home, entry, this.#to, (file) => loadToForward(home, file, signal), signal);
+            const loaded = entry.file && await load(entry.file);
+            const draft = await draftOf(home, { text: entry.text, ...loaded }, this.#to, signal);
             this.#drafts.push({ ...draft, forwarded: true, album: this.#newAlbumOf(entry) });
         }
         for (const draft of this.#drafts.slice(this.#sent)) {
@@ -89,14 +102,13 @@ class Copies {
  * A file gets a new key. So it outlasts the original, and its id does not show the nodes where it came from.
  *
  * @param {Home} home
- * @param {Entry} entry
+ * @param {{ text: string } & Partial<Loaded>} message
  * @param {string} to
- * @param {(file: import("../../history/body.js").NamedFile) => Promise<Blob>} [load]
  * @param {AbortSignal} [signal]
  * @returns {Promise<Draft>}
  */
-export async function draftOf(home, { text, file }, to, load = home.client.loadFile, signal) {
-    const source = file && await load(file);
+export async function draftOf(home, { text, file, source }, to, signal) {
+    source ??= file && await home.client.loadFile(file);
     const copy = source && await uploadFile(home.api, source, { signal, lifetimeS: home.chats.get(to)?.lifetimeS });
     return { to, body: { text, file: copy && { ...file, ...copy } }, source };
 }

@@ -1,5 +1,7 @@
 import { Refusal } from "../../api/api.js";
 import { ask } from "../../elements/dialogs.js";
+import { isRarePicture } from "../../files/description.js";
+import { kindOf } from "../../files/kinds.js";
 import { t } from "../../languages/text.js";
 import { list } from "../../wording/words.js";
 import { nameOf } from "./file-loading.js";
@@ -7,13 +9,16 @@ import { nameOf } from "./file-loading.js";
 // A file whose position cannot be removed leaves only when the person has said so.
 
 /** @typedef {import("../../history/body.js").NamedFile} NamedFile */
-
-/** One answer serves for all chats to which a file is forwarded. */
-const agreed = /** @type {WeakSet<NamedFile>} */ (new WeakSet());
+/** @typedef {{ file: NamedFile, source: Blob }} Loaded */
 
 /** @param {string[]} names */
 export const exposureOf = (names) => t(
     "Roost cannot remove location and camera data from {names}. Readers get what is in there.", { names: list(names) });
+
+/** @param {import("../../files/kinds.js").Described} file Its content is not known yet. */
+export const seemsDocument = (file) => kindOf(file) === "file" && !isRarePicture(file);
+
+export const documentHint = () => t("Roost does not look into documents and archives. They may tell a place.");
 
 /**
  * Rejects unless the person agrees.
@@ -29,20 +34,21 @@ export async function askToExpose(names) {
 }
 
 /**
- * The file of a message without its metadata. Its sender has chosen to show that to these readers only.
+ * The file of a message and its preview, without metadata. Its sender has chosen to show that to these readers only.
  *
  * @param {import("../home/home.js").Home} home
  * @param {NamedFile} file
  * @param {AbortSignal} signal
- * @returns {Promise<Blob>}
+ * @returns {Promise<Loaded>}
  */
-export async function loadToForward(home, file, signal) {
+export async function loadToForward(home, { preview, ...file }, signal) {
     const { mayHaveMetadata, withoutMetadata } = await import("../../files/metadata.js");
     const original = new File([await home.client.loadFile(file)], nameOf(file), { type: file.mediaType });
     const cleaned = await withoutMetadata(original);
-    const isExposed = !cleaned && !agreed.has(file) && await mayHaveMetadata(original);
+    const isExposed = !cleaned && await mayHaveMetadata(original);
+    const small = preview && await withoutMetadata(new File([preview], ""));
+    const shown = small && { preview: new Uint8Array(await small.arrayBuffer()) };
     signal.throwIfAborted();
     if (isExposed) await askToExpose([original.name]);
-    agreed.add(file);
-    return cleaned ?? original;
+    return { file: { ...file, ...shown }, source: cleaned ?? original };
 }

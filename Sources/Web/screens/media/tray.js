@@ -6,7 +6,7 @@ import { kindOf } from "../../files/kinds.js";
 import { alwaysTakenBytes, largestFile } from "../../files/limit.js";
 import { t } from "../../languages/text.js";
 import { list, reasonOf, size } from "../../wording/words.js";
-import { askToExpose, exposureOf } from "./exposure.js";
+import { askToExpose, documentHint, exposureOf, seemsDocument } from "./exposure.js";
 import { previewBlob } from "./file-loading.js";
 import { drawRecording } from "./sound.js";
 
@@ -29,9 +29,10 @@ export class Tray {
     #promise = make("p", { class: "hint" });
     #choice = make("div", { class: "originals", hidden: true },
         this.#promise, make("label", {}, this.#originals, t("Send the original")));
+    #documents = make("p", { class: "hint set", hidden: true }, documentHint());
     #warning = make("p", { class: "hint no set", role: "status", hidden: true });
     #offers = make("div", { class: "offers" });
-    element = make("div", {}, this.#items, this.#choice, this.#warning, this.#offers);
+    element = make("div", {}, this.#items, this.#choice, this.#documents, this.#warning, this.#offers);
     /** @type {Map<Element, Attached>} */
     #attached = new Map();
     /** Without the server's answer, the upload finds out. */
@@ -79,6 +80,7 @@ export class Tray {
             }, () => {});
         }
         for (const file of files) this.#show(this.#items.appendChild(make("li")), { file });
+        this.#drawNotes();
     }
 
     /** @param {Element} item @param {Attached} attached */
@@ -158,6 +160,8 @@ export class Tray {
             : all.some(({ isScaled }) => isScaled) ? t("Smaller, and without location and camera data")
             : cleaned.every(({ file }) => kindOf(describe(file)) === "sound") ? t("Without location, title and cover")
             : t("Without location and camera data");
+        this.#documents.hidden =
+            !attached.some(({ file, prepared }) => (prepared ? !prepared.metadata : seemsDocument(describe(file))));
         const unreadable = list(namesOf(all, ({ isUnreadable }) => isUnreadable));
         const exposed = namesOf(all, ({ metadata }) => metadata === "exposed");
         this.#warning.textContent = [

@@ -37,6 +37,24 @@ import Testing
         #expect(Self.cleaned(try Self.sample(name).replacing(old.utf8, with: new.utf8)) == nil)
     }
 
+    @Test func `a video is refused if each frame can be a whole photo`() {
+        func box(_ type: String, _ parts: [UInt8]...) -> [UInt8] {
+            let content: [UInt8] = Array(type.utf8) + Array(parts.joined())
+            return [0, 0, UInt8((content.count + 4) / 256), UInt8((content.count + 4) % 256)] + content
+        }
+        func zeros(_ count: Int) -> [UInt8] { [UInt8](repeating: 0, count: count) }
+        func isCleaned(_ coding: String, objectType: UInt8 = 0) -> Bool {
+            let entry: [UInt8] = box(coding, zeros(78), box("esds", zeros(4), [3, 0x80, 6, 0, 1, 0, 4, 1, objectType]))
+            let table: [UInt8] = box(
+                "stbl", box("stsd", zeros(8), entry), box("stsc", zeros(8)), box("stsz", zeros(12)),
+                box("stco", zeros(8)))
+            let media: [UInt8] = box("mdia", box("hdlr", zeros(8), Array("vide".utf8)), box("minf", table))
+            return Self.cleaned(box("ftyp", Array("isom".utf8)) + box("moov", box("trak", media))) != nil
+        }
+        #expect(isCleaned("avc1") && isCleaned("mp4v", objectType: 0x20))
+        #expect(!isCleaned("png ") && !isCleaned("mp4v", objectType: 0x6C))
+    }
+
     @Test func `a fuzzed file keeps its length, and a second cleaning finds nothing`() throws {
         let seeds = try ["place.heic", "place.mov"].map(Self.sample)
         for number in TestSize.sample(0..<14_000) {

@@ -139,6 +139,41 @@ import Testing
         }
     }
 
+    @Test func `a film of JPEGs is refused, but a photo loses its second picture`() {
+        let frame: [UInt8] = [0xFF, 0xD8, 0xFF, 0xDA, 0, 2, 7, 0xFF, 0xD9]
+        #expect(PhotoFormat.jpeg.cleaned(Self.join(frame, frame)) == nil)
+        #expect(PhotoFormat.jpeg.cleaned(Self.join(frame, [0, 0, 0xFF], frame)) == nil)
+        let photo: [UInt8] = Self.join([0xFF, 0xD8, 0xFF, 0xE2, 0, 6], Self.text("MPF\0"), Array(frame[2...]), frame)
+        #expect(PhotoFormat.jpeg.cleaned(photo) == frame)
+    }
+
+    @Test func `a JPEG without its end is refused`() {
+        let cut: [UInt8] = [0xFF, 0xD8, 0xFF, 0xDA, 0, 2, 7]
+        #expect(PhotoFormat.jpeg.cleaned(Self.join(cut, Self.secret)) == nil)
+        #expect(PhotoFormat.jpeg.cleaned(Self.join(cut, [0xFF, 0xD8, 0, 28], Self.secret, [0xFF, 0xD9])) == nil)
+    }
+
+    @Test func `a WAV file is refused unless the length of its sound is right`() {
+        func cleaned(length: UInt8) -> [UInt8]? {
+            let rest: [UInt8] = Self.join(Self.text("dingdongguan\u{1A}\0\0\0"), Self.secret)
+            return PhotoFormat.wave.cleaned(Self.join(Self.text("RIFF\0\0\0\0WAVEdata"), [length, 0, 0, 0], rest))
+        }
+        #expect(cleaned(length: 8) == Self.text("RIFF\u{14}\0\0\0WAVEdata\u{8}\0\0\0dingdong"))
+        for length in [0, 4, 200] as [UInt8] { #expect(cleaned(length: length) == nil) }
+    }
+
+    @Test func `other sounds are known, so that the sender can be warned`() {
+        let heads: [String] = [
+            "ID3\u{4}\0", "\0\0ID3\u{3}\0", "OggS\0", "fLaC", "FORM1234AIFF", "caff\0", "RF641234WAVE", "wvpk123\0",
+            "\u{6}\u{E}+4",
+        ]
+        for head in heads { #expect(PhotoFormat(head: Self.text(head)) == .other) }
+        let others: [[UInt8]] = [[0xFF, 0xFB], [0xFF, 0xF1], [0x30, 0x26, 0xB2, 0x75], [0, 0, 1, 0xBA]]
+        for head in others { #expect(PhotoFormat(head: head) == .other) }
+        for head in ["ID3 tags", "caffeine", "FORM"] { #expect(PhotoFormat(head: Self.text(head)) == nil) }
+        #expect(PhotoFormat(head: [0xFF, 0xFE, 0x61, 0]) == nil)
+    }
+
     @Test func `a transport stream is known by its packets, and a text of its letter is not`() {
         let packets: [UInt8] = ([0x40, 0x40, 0x50] as [UInt8]).flatMap {
             [0x47, $0] + [UInt8](repeating: 0, count: 186)

@@ -1,21 +1,26 @@
 /// A JPEG file: segments that begin with 0xFF, a marker and their length. Coded pixels follow each start of a scan.
 enum JPEGFile {
-    private static let (startOfScan, endOfImage): (UInt8, UInt8) = (0xDA, 0xD9)
+    private static let (startOfImage, startOfScan, endOfImage): (UInt8, UInt8, UInt8) = (0xD8, 0xDA, 0xD9)
 
     /// What follows the end of the image goes too: phones append further pictures and videos there.
     static func cleaned(_ bytes: [UInt8]) -> [UInt8]? {
         var output = Array(bytes.prefix(2))
         var position = 2
-        var hasScan = false
+        var (hasScan, announcesMore): (Bool, Bool) = (false, false)
         while position + 1 < bytes.count {
             guard bytes[position] == 0xFF else { return nil }
             let marker = bytes[position + 1]
-            if marker == endOfImage { return hasScan ? output + [0xFF, endOfImage] : nil }
+            if marker == endOfImage {
+                // A photo announces its further pictures. Others are the frames of Motion JPEG.
+                guard hasScan, announcesMore || !beginsImage(bytes[(position + 2)...]) else { return nil }
+                return output + [0xFF, endOfImage]
+            }
+            if marker == 0xE2, bytes.has("MPF\0", at: position + 4) { announcesMore = true }
             guard marker != 0xFF else {
                 position += 1
                 continue
             }
-            guard let length = bytes.number(at: position + 2, bytes: 2), length >= 2,
+            guard marker != startOfImage, let length = bytes.number(at: position + 2, bytes: 2), length >= 2,
                 position + 2 + length <= bytes.count
             else { return nil }
             if let content = kept(of: Array(bytes[position + 4..<position + 2 + length]), marker: marker) {
@@ -28,8 +33,14 @@ enum JPEGFile {
             output += bytes[position..<end]
             (position, hasScan) = (end, true)
         }
-        // Viewers show a picture that is cut off as far as it goes.
-        return hasScan ? output : nil
+        // Nothing tells the last pixels of a picture that is cut off from what was appended.
+        return nil
+    }
+
+    /// Padding may come first.
+    private static func beginsImage(_ bytes: ArraySlice<UInt8>) -> Bool {
+        let padding: ArraySlice<UInt8> = bytes.prefix { $0 == 0 || $0 == 0xFF }
+        return padding.last == 0xFF && bytes.dropFirst(padding.count).first == startOfImage
     }
 
     private static func kept(of content: [UInt8], marker: UInt8) -> [UInt8]? {

@@ -3,8 +3,15 @@ struct MovieTrack {
     private static let pictures: Set<String> = ["vide", "pict", "auxv"]
     /// Positions, sensors, faces and time codes.
     private static let records: Set<String> = ["meta", "camm", "data", "tmcd", "hint"]
-    /// Each JPEG can have a camera's record. The others are encrypted.
-    private static let refusedCodings: Set<String> = ["jpeg", "mjpa", "mjpb", "encv", "enca"]
+    /// H.263 to H.266, Dolby Vision, AV1, VP8, VP9 and ProRes. In other codings, such as JPEG and PNG, each frame can
+    /// be a whole file with a camera's record.
+    private static let pictureCodings: Set<String> = [
+        "s263", "h263", "avc1", "avc3", "hvc1", "hev1", "vvc1", "vvi1", "dvh1", "dvhe", "dva1", "dvav", "av01", "vp08",
+        "vp09", "apch", "apcn", "apcs", "apco", "ap4h", "ap4x",
+    ]
+    private static let encryptedSound: String = "enca"
+    private static let pictureFieldsBytes: Int = 78
+    private static let mpeg4Visual: Int = 0x20
 
     private let table: Box
     private let handler: String
@@ -17,9 +24,32 @@ struct MovieTrack {
         handler = try media.handler()
         table = try media.child("minf").child("stbl")
         entries = try table.child("stsd").children(after: 8)
-        guard hasPictures || isMetadata || handler == "soun",
-            MovieTrack.refusedCodings.isDisjoint(with: entries.map(\.type))
-        else { throw Box.Refusal() }
+        if hasPictures {
+            guard !entries.isEmpty else { throw Box.Refusal() }
+            for entry in entries where try !MovieTrack.isKnownCoding(entry) { throw Box.Refusal() }
+        } else if !isMetadata {
+            guard handler == "soun", !entries.map(\.type).contains(MovieTrack.encryptedSound) else {
+                throw Box.Refusal()
+            }
+        }
+    }
+
+    /// The code `mp4v` stands for any coding of pictures. Its descriptors name the real one (ISO/IEC 14496-1).
+    private static func isKnownCoding(_ entry: Box) throws(Box.Refusal) -> Bool {
+        guard entry.type == "mp4v" else { return pictureCodings.contains(entry.type) }
+        var fields: Box.Fields = try entry.child("esds", after: pictureFieldsBytes).fields(after: 4)
+        try enter(descriptor: 3, in: &fields)
+        try fields.take(2)
+        // These flags announce further fields, which no camera writes.
+        guard try fields.number(bytes: 1) & 0xE0 == 0 else { return false }
+        try enter(descriptor: 4, in: &fields)
+        return try fields.number(bytes: 1) == mpeg4Visual
+    }
+
+    private static func enter(descriptor tag: Int, in fields: inout Box.Fields) throws(Box.Refusal) {
+        guard try fields.number(bytes: 1) == tag else { throw Box.Refusal() }
+        // The last byte of a length lacks the high bit.
+        while try fields.number(bytes: 1) >= 0x80 {}
     }
 
     var hasPictures: Bool { MovieTrack.pictures.contains(handler) }

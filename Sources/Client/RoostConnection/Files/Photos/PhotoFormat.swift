@@ -7,20 +7,26 @@ package enum PhotoFormat: Sendable {
     case matroska
     /// HEIC, AVIF, MP4, M4A and MOV.
     case boxes
-    /// JPEG XL, TIFF, raw pictures, AVI, the streams of MPEG, and videos of an unknown brand or of none.
+    /// JPEG XL, TIFF, raw pictures, AVI, the streams of MPEG, videos of an unknown brand or of none, and other sounds.
     case other
 
     /// How many bytes tell the format.
     package static let headBytes = 400
 
-    /// TIFF and raw pictures, Photoshop, Flash, and the program streams of MPEG.
-    private static let otherHeads: [[UInt8]] =
-        [
-            "II*\0", "MM\0*", "II+\0", "MM\0+", "IIRO", "IIRS", "IIU\0", "II\u{1A}\0", "FUJIFILMCCD-RAW", "FOVb",
-            "\0MRM",
-            "8BPS\0", "FLV\u{1}",
-        ].map { (text: String) -> [UInt8] in Array(text.utf8) }
-        + [[0, 0, 1, 0xBA], [0x30, 0x26, 0xB2, 0x75]]
+    /// Each letter stands for one byte, and a question mark for any.
+    private static let otherHeads: [String] = [
+        // TIFF, raw pictures and Photoshop.
+        "II*\0", "MM\0*", "II+\0", "MM\0+", "IIRO", "IIRS", "IIU\0", "II\u{1A}\0", "FUJIFILMCCD-RAW", "FOVb", "\0MRM",
+        "8BPS\0",
+        // AVI, Windows Media, Flash, MXF, and the program streams of MPEG.
+        "RIFF????AVI ", "0&\u{B2}u", "FLV\u{1}", "\u{6}\u{E}+4", "\0\0\u{1}\u{BA}",
+        // The tag of MP3 and AAC, then Ogg, FLAC, AIFF, CAF and large WAV files.
+        "ID3?\0", "OggS\0", "fLaC", "FORM????AIF", "caff\0", "RF64????WAVE", "BW64????WAVE",
+        // WavPack, True Audio, Sun's AU, Wave64 and DSD.
+        "wvpk???\0", "TTA1?\0", ".snd\0", "riff.\u{91}", "DSD \u{1C}\0",
+    ]
+    /// What follows 0xFF at the beginning of a frame of MP3 or AAC.
+    private static let soundFrames: Set<UInt8> = [0xE2, 0xE3, 0xF0, 0xF1, 0xF2, 0xF3, 0xF8, 0xF9, 0xFA, 0xFB]
 
     /// The format of a file that begins with these bytes; `nil` if it is no photo, video or recording.
     package init?(head: [UInt8]) {
@@ -46,14 +52,21 @@ package enum PhotoFormat: Sendable {
     }
 
     private static func isOther(_ head: [UInt8]) -> Bool {
-        if otherHeads.contains(where: { head.starts(with: $0) }) { return true }
-        if head.has("RIFF", at: 0), head.has("AVI ", at: 8) { return true }
+        if otherHeads.contains(where: { begins(head[...], with: $0) }) { return true }
+        if begins(head.drop { $0 == 0 }, with: "ID3?\0") { return true }
+        if head.count >= 2, head[0] == 0xFF, soundFrames.contains(head[1]) { return true }
         if ["ftyp", "JXL ", "moov", "mdat", "pnot"].contains(where: { head.has($0, at: 4) }) { return true }
         if head.first == 0, ["wide", "free", "skip", "jP  "].contains(where: { head.has($0, at: 4) }) { return true }
         // Three packets of a transport stream. A camcorder puts four bytes before each.
         return [[0, 188, 376], [4, 196, 388]].contains { (places: [Int]) -> Bool in
             // Each begins with a G. The flags and the low channel of the first tell it from a text.
             places.allSatisfy { head.has("G", at: $0) } && [0, 0x40].contains(head[places[0] + 1] & 0xFE)
+        }
+    }
+
+    private static func begins(_ bytes: ArraySlice<UInt8>, with pattern: String) -> Bool {
+        bytes.starts(with: pattern.unicodeScalars) { (byte: UInt8, letter: Unicode.Scalar) -> Bool in
+            letter == "?" || letter == Unicode.Scalar(byte)
         }
     }
 

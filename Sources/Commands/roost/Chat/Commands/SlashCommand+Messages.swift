@@ -33,7 +33,15 @@ extension SlashCommand {
             },
             SlashCommand("/forward #N NAME", "send a copy of a message to somebody else") { chat, arguments in
                 let number: Int64 = try arguments.number()
-                try await chat.client.forward(number, to: chat.conversation(named: arguments.text()))
+                let conversation: String = try await chat.conversation(named: arguments.text())
+                guard try await FileExposure.mayTellPlace(number, of: chat.client) else {
+                    try await chat.client.forward(number, to: conversation)
+                    return
+                }
+                try await chat.confirm(
+                    "The file of #\(number) goes with its metadata, which may tell the place, the time and the camera. "
+                        + "To clean it, /save it and /send it."
+                ) { _ = try await chat.client.forward(number, to: conversation) }
             },
             SlashCommand("/report [#N] [REASON]", "show message N, or the last, to the operators") { chat, arguments in
                 // In `/report 12`, the number is no reason: that would disclose another message.
