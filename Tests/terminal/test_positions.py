@@ -10,8 +10,8 @@ import sys
 import pytest
 
 from harness import build
-from harness.waiting import wait_for
 from terminal.test_failures import Device
+from terminal.test_kept_files import Family, number_of
 from terminal.test_pipes import pipe
 
 PLACE = b"+52.5163+013.3777"
@@ -58,21 +58,24 @@ def test_the_chat_cleans_a_gif_and_a_recording_and_warns_of_a_photo_in_a_documen
     assert files["place.wav"][8:] == form + sound[-1608:]
 
 
-def test_the_chat_warns_before_it_forwards_what_may_have_a_position(pair, tmp_path):
-    alice, bob = pair
-    (tmp_path / "plan.txt").write_text("soup at eight")
-    names = "place.gif", "plain.gif", "place.pdf", "plan.txt"
-
-    def warned(device):
-        printed = pipe(device, *(f"/forward #{number} alice" for number in range(1, 5))).stdout
-        return [name for number, name in enumerate(names, 1) if f"#{number} goes with its metadata" in printed]
-
-    for name in names:
-        alice.roost("send", "bob", "--file", tmp_path / name)
-    received(bob, 4)
-    wait_for("a copy of each file", lambda: pipe(bob, "/storage") and len(list(bob.folder.glob("**/files/[!.]*"))) == 4)
-    assert warned(bob) == ["place.gif", "place.pdf"]
-    assert not list(bob.folder.glob("**/uploads/forwarded"))
+@pytest.mark.parametrize("room, warned", [("1G", ["place.gif", "place.pdf"]), ("0", ["place.gif", "plain.gif"])])
+def test_the_chat_warns_before_it_forwards_what_may_have_a_position(start_cluster, roost, tmp_path, room, warned):
+    """Without a copy, only the kind of a file is known."""
+    files = {"place.gif": GIF, "plain.gif": b"".join(PICTURE), "place.pdf": PDF, "plan.txt": b"soup at eight"}
+    for name, content in files.items():
+        (tmp_path / name).write_bytes(content)
+    with Family(roost, start_cluster(1, slots=8).nodes[0], tmp_path) as family:
+        carol, bob = family.join("carol"), family.join("bob", f"/storage {room}")
+        bob.prints("0 files")
+        family.join("alice", "/to bob", *(f"/send-original {tmp_path / name}" for name in files))
+        numbers = {name: number_of(bob, name) for name in files}
+        family.keeps("bob", 0 if room == "0" else len(files))
+        bob.enter(*(f"/forward #{number} carol" for number in numbers.values()))
+        for name in files:
+            carol.prints(f"] {name}")
+        printed = bob.output.read_text()
+        assert [name for name in files if f"#{numbers[name]} goes with its metadata" in printed] == warned
+        assert not list(tmp_path.rglob("forwarded"))
 
 
 def test_a_script_sends_the_same_bytes_and_is_warned(pair, tmp_path):
