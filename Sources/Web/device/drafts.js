@@ -60,11 +60,11 @@ export function refuseDrafts(state, to, code) {
 }
 
 /** @param {State} state @param {number} id */
-export function refuse({ drafts, updates }, id, code = "READERS_CHANGED") {
+export function refuse({ drafts, copies, updates }, id, code = "READERS_CHANGED") {
     const draft = drafts.get(id);
     drafts.delete(id);
     if (draft?.aheadOf) return undefined;
     updates.push({ type: "refused", id, code });
-    if (draft?.turn === "again") updates.push({ type: "notSentAgain", id, chat: draft.to });
+    if (draft && (draft.turn === "again" || copies.get(id))) updates.push({ type: "notSentAgain", id, chat: draft.to });
     return undefined;
 }

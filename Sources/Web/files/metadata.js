@@ -13,7 +13,7 @@ import { cleanTiff } from "./cleaning/tiff.js";
 // thumbnails, and all that follows its end. Only the parts that draw or play it are copied, so its quality stays.
 
 const mediaEndings = [
-    "jpg jpeg png webp heic heif hif avif jxl tif tiff dng cr2 cr3 crw nef arw raf orf rw2 pef srw",
+    "jpg jpeg png webp gif heic heif hif avif jxl tif tiff dng cr2 cr3 crw nef arw raf orf rw2 pef srw",
     "mov mp4 m4v 3gp webm mkv avi mts m2ts mpg wmv mxf insv lrv",
     "mp3 mp2 aac m4a m4b ogg oga opus spx weba mka flac wav w64 aif aiff aifc caf wma wv tta ape mpc au snd dsf dff",
 ].flatMap((line) => line.split(" "));

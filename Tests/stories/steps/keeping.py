@@ -42,7 +42,7 @@ class CopyChats(Step):
         wrong = [text for text in given if got.count(text) != 1 and text not in deleted]
         world.expect(not wrong, "a copy brings each message once", f"{new.name}: {wrong}")
         new.copied |= {*got} - {*had}
-        new.deleted |= old.deleted
+        new.deleted |= old.deleted - {*had}
 
 
 class Export(Step):

@@ -23,7 +23,7 @@ package enum FileExposure {
         return mediaEndings.contains(ending) || ["image/", "video/", "audio/"].contains { type.hasPrefix($0) }
     }
 
-    /// `nil` if this device cannot tell.
+    /// `nil` without a copy, or if that is too large.
     private static func copyMayHaveMetadata(_ file: SharedFile, _ client: isolated RoostClient) async -> Bool? {
         guard file.layout.size <= FileCopy.photoBytesMax else { return nil }
         // What a crash leaves there goes with the unused copies.
@@ -35,7 +35,7 @@ package enum FileExposure {
                 try FileCopy.mayHaveMetadata(Array(path.utf8))
             }
         } catch {
-            return nil
+            return true
         }
     }
 }

@@ -193,7 +193,7 @@ extension EncryptedSession {
     mutating func refuse(_ draft: Draft) {
         guard let index = indexIfNeeded(draft) else { return }
         drop(index)
-        if let copy = copies.copy(for: draft) { return output.transaction.append(.notSentAgain(copy.message, copy.to)) }
+        if let old = copies.earlier(of: draft) { return output.transaction.append(.notSentAgain(old.message, old.to)) }
         if draft.isComposed, !draft.isAhead { output.transaction.append(.undeliverable(draft.id, to: draft.to)) }
     }
 
@@ -225,7 +225,8 @@ extension EncryptedSession {
         guard let index = drafts.firstIndex(where: { $0.id == id }) else { return [] }
         // It may have carried the sender key, so the next message makes a new one.
         if drafts[index].slots != nil { keys[drafts[index].to]?.ownKey = nil }
-        if drafts[index].turn == .again { refuse(drafts[index]) } else { drop(index) }
+        let wasSent: Bool = drafts[index].turn == .again || copies.earlier(of: drafts[index]) != nil
+        if wasSent { refuse(drafts[index]) } else { drop(index) }
         return finish()
     }
 

@@ -110,6 +110,7 @@ struct SentCopies: Equatable, Sendable {
             }
             return
         }
+        if draft.to.isGroup, let old = earlier(of: draft) { _ = remove(old.message) }
         all.append(
             SentCopy(
                 message: posted.message, to: draft.to, readers: posted.readers, content: draft.content, sentAt: now,
@@ -297,13 +298,15 @@ struct SentCopies: Equatable, Sendable {
 
     /// The copy from which a draft comes.
     func copy(for draft: Draft) -> SentCopy? {
-        draft.turn == .again ? all.first { $0.source?.draft == draft.id } : nil
+        draft.turn == .again ? earlier(of: draft) : nil
     }
 
-    /// A deletion shows a later member nothing, so it can go as a new message. That leaves a copy of its own.
-    mutating func renew(deletion draft: Draft) -> Draft? {
-        guard let copy = copy(for: draft), case .deletion = Content(copy.content.bytes) else { return nil }
-        _ = remove(copy.message)
+    /// The same, also for a deletion that goes as a new message.
+    func earlier(of draft: Draft) -> SentCopy? { all.first { $0.source?.draft == draft.id } }
+
+    /// A deletion shows a later member nothing, so it can go as a new message. Its old copy stays until `sent`.
+    func renew(deletion draft: Draft) -> Draft? {
+        guard draft.turn == .again, case .deletion = Content(draft.content.bytes) else { return nil }
         var new: Draft = draft
         (new.turn, new.seed) = (.first, nil)
         return new

@@ -61,20 +61,20 @@ function orientationOnly(exif) {
 export function cleanJpeg(bytes) {
     const view = viewOf(bytes);
     const parts = [bytes.subarray(0, 2)];
-    let [hasScan, announcesMore] = [false, false];
+    let [hasScan, isPhoto] = [false, false];
     for (let at = 2, count = 0; ; count++) {
         need(bytes[at] === 0xff && count < partsMax);
         // Any number of these bytes may stand before a marker.
         while (bytes[at + 1] === 0xff) at++;
         const marker = bytes[at + 1];
         if (marker === markers.end) {
-            // A photo announces its further pictures. Others are the frames of Motion JPEG.
-            need(hasScan && (announcesMore || !beginsJpeg(bytes.subarray(at + 2))));
+            // A camera's photo may have further pictures. Others are the frames of Motion JPEG.
+            need(hasScan && (isPhoto || !beginsJpeg(bytes.subarray(at + 2))));
             return [...parts, bytes.subarray(at, at + 2)];
         }
         need(marker !== markers.start);
         hasScan ||= marker === markers.scan;
-        announcesMore ||= marker === markers.colours && holds(bytes, "MPF\0", at + 4);
+        isPhoto ||= marker === markers.exif || marker === markers.colours;
         const end = at + 2 + view.getUint16(at + 2);
         const content = keptOfSegment(marker, part(bytes, at + 4, end));
         if (content) parts.push(Uint8Array.of(0xff, marker, ...uint32(content.length + 2).subarray(2)), content);

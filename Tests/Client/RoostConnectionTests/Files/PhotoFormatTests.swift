@@ -143,14 +143,20 @@ import Testing
         let frame: [UInt8] = [0xFF, 0xD8, 0xFF, 0xDA, 0, 2, 7, 0xFF, 0xD9]
         #expect(PhotoFormat.jpeg.cleaned(Self.join(frame, frame)) == nil)
         #expect(PhotoFormat.jpeg.cleaned(Self.join(frame, [0, 0, 0xFF], frame)) == nil)
-        let photo: [UInt8] = Self.join([0xFF, 0xD8, 0xFF, 0xE2, 0, 6], Self.text("MPF\0"), Array(frame[2...]), frame)
+        let photo: [UInt8] = Self.join([0xFF, 0xD8, 0xFF, 0xE1, 0, 6], Self.text("http"), Array(frame[2...]), frame)
         #expect(PhotoFormat.jpeg.cleaned(photo) == frame)
     }
 
-    @Test func `a JPEG without its end is refused`() {
+    @Test func `a JPEG without its end is refused if a record follows`() {
         let cut: [UInt8] = [0xFF, 0xD8, 0xFF, 0xDA, 0, 2, 7]
-        #expect(PhotoFormat.jpeg.cleaned(Self.join(cut, Self.secret)) == nil)
+        #expect(PhotoFormat.jpeg.cleaned(cut) == cut)
+        #expect(PhotoFormat.jpeg.cleaned(Self.join(cut, Self.text("<x:xmpmeta>"))) == nil)
         #expect(PhotoFormat.jpeg.cleaned(Self.join(cut, [0xFF, 0xD8, 0, 28], Self.secret, [0xFF, 0xD9])) == nil)
+    }
+
+    @Test func `a WebP file without a picture is refused`() {
+        let chunks: [UInt8] = WebPFile.chunk("VP8X", [UInt8](repeating: 0, count: 10))
+        #expect(PhotoFormat.webP.cleaned(WebPFile.chunk("RIFF", Self.text("WEBP") + chunks)) == nil)
     }
 
     @Test func `a WAV file is refused unless the length of its sound is right`() {

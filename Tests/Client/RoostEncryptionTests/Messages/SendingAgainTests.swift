@@ -138,6 +138,15 @@ import Testing
         #expect(kept.count == 1 && kept.first?.id != lost)
     }
 
+    @Test func `its sender is told if the nodes refuse that`() throws {
+        let lost = try lose(.deletion(try lose(to: server.address)), to: server.address)
+        try add(try server.logIn("carol"))
+        server.confirms = false
+        try restore(lost)
+        var session = alice.session
+        #expect(session.failed(try #require(alice.posts.last).id).contains(.notSentAgain(lost, server.address)))
+    }
+
     @Test(arguments: [false, true], [false, true])
     func `nor does one whose name was released since`(isSince: Bool, isInGroup: Bool) throws {
         let chat: Address = isInGroup ? server.address : Address(bob.user)

@@ -6,16 +6,16 @@ enum JPEGFile {
     static func cleaned(_ bytes: [UInt8]) -> [UInt8]? {
         var output = Array(bytes.prefix(2))
         var position = 2
-        var (hasScan, announcesMore): (Bool, Bool) = (false, false)
+        var (hasScan, isPhoto): (Bool, Bool) = (false, false)
         while position + 1 < bytes.count {
             guard bytes[position] == 0xFF else { return nil }
             let marker = bytes[position + 1]
             if marker == endOfImage {
-                // A photo announces its further pictures. Others are the frames of Motion JPEG.
-                guard hasScan, announcesMore || !beginsImage(bytes[(position + 2)...]) else { return nil }
+                // A camera's photo may have further pictures. Others are the frames of Motion JPEG.
+                guard hasScan, isPhoto || !beginsImage(bytes[(position + 2)...]) else { return nil }
                 return output + [0xFF, endOfImage]
             }
-            if marker == 0xE2, bytes.has("MPF\0", at: position + 4) { announcesMore = true }
+            if marker == 0xE1 || marker == 0xE2 { isPhoto = true }
             guard marker != 0xFF else {
                 position += 1
                 continue
@@ -33,8 +33,8 @@ enum JPEGFile {
             output += bytes[position..<end]
             (position, hasScan) = (end, true)
         }
-        // Nothing tells the last pixels of a picture that is cut off from what was appended.
-        return nil
+        // Viewers show a picture that is cut off as far as it goes. An editor may have appended its record.
+        return hasScan && output.firstRange(of: Array("xmpmeta".utf8)) == nil ? output : nil
     }
 
     /// Padding may come first.

@@ -11,6 +11,7 @@ enum WebPFile {
         var chunks: [UInt8] = []
         var orientation: [UInt8]?
         var position = 12
+        var hasPicture: Bool = false
         while position < total + 8 {
             guard let length = bytes.number(at: position + 4, bytes: 4, isBigEndian: false),
                 position + length <= total
@@ -19,6 +20,7 @@ enum WebPFile {
             let content = Array(bytes[position + 8..<position + 8 + length])
             if type == "VP8X", content.isEmpty { return nil }
             if keptTypes.contains(type) { chunks += chunk(type, content) }
+            if ["VP8 ", "VP8L", "ANMF"].contains(type) { hasPicture = true }
             if type == "EXIF" { orientation = Exif.orientationOnly(content) }
             position += 8 + length + length % 2
         }
@@ -29,7 +31,7 @@ enum WebPFile {
                 chunks += chunk("EXIF", orientation)
             }
         }
-        return chunks.isEmpty ? nil : chunk("RIFF", Array("WEBP".utf8) + chunks)
+        return hasPicture ? chunk("RIFF", Array("WEBP".utf8) + chunks) : nil
     }
 
     static func chunk(_ type: String, _ content: [UInt8]) -> [UInt8] {

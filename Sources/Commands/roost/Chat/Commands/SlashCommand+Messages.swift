@@ -40,7 +40,7 @@ extension SlashCommand {
                 }
                 try await chat.confirm(
                     "The file of #\(number) goes with its metadata, which may tell the place, the time and the camera. "
-                        + "To clean it, /save it and /send it."
+                        + "After /save, /send cleans most photos and videos."
                 ) { _ = try await chat.client.forward(number, to: conversation) }
             },
             SlashCommand("/report [#N] [REASON]", "show message N, or the last, to the operators") { chat, arguments in
