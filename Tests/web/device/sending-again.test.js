@@ -61,7 +61,8 @@ scenario("sending again: a message keeps its id, and no later member or identity
 scenario("sending again: a deletion goes as a new message to a group with a later member", async () => {
     const [alice, bob, carol] = await signUp("alice", "bob", "carol");
     const { group } = await alice.commands.createGroup("hens", [bob.name]);
-    await alice.connection.ask(async ({ state }) => write(state, group, { type: "deletion", about: new Uint8Array(16) }));
+    const deletion = { type: "deletion", about: new Uint8Array(16) };
+    await alice.connection.ask(async ({ state }) => write(state, group, deletion));
     await until("the deletion has come", () => bob.got("deletion").length === 1);
     await rest(alice);
     await alice.commands.addMembers(group, [carol.name]);

@@ -49,7 +49,8 @@ const withDatabase = (name, act) => test(name, async () => {
 
 test("search: only a query that keeps each word of the earlier one can use its results", () => {
     const earlier = { query: "é he", found: /** @type {any[]} */ ([{ text: "Eggs, hens" }, { text: "Eggs here" }]) };
-    const counts = ["e hen", "HERE eggs", "e he x", "e h", "e", ""].map((query) => narrow(earlier, query)?.length ?? -1);
+    const queries = ["e hen", "HERE eggs", "e he x", "e h", "e", ""];
+    const counts = queries.map((query) => narrow(earlier, query)?.length ?? -1);
     same([counts, narrow({ query: " ", found: [] }, "egg") ?? -1], [[1, 1, 0, -1, -1, -1], -1]);
 });
 
