@@ -110,6 +110,7 @@ struct SentCopies: Equatable, Sendable {
             }
             return
         }
+        if draft.to.isGroup, let old = earlier(of: draft) { _ = remove(old.message) }
         all.append(
             SentCopy(
                 message: posted.message, to: draft.to, readers: posted.readers, content: draft.content, sentAt: now,
@@ -297,7 +298,18 @@ struct SentCopies: Equatable, Sendable {
 
     /// The copy from which a draft comes.
     func copy(for draft: Draft) -> SentCopy? {
-        draft.turn == .again ? all.first { $0.source?.draft == draft.id } : nil
+        draft.turn == .again ? earlier(of: draft) : nil
+    }
+
+    /// The same, also for a deletion that goes as a new message.
+    func earlier(of draft: Draft) -> SentCopy? { all.first { $0.source?.draft == draft.id } }
+
+    /// A deletion shows a later member nothing, so it can go as a new message. Its old copy stays until `sent`.
+    func renew(deletion draft: Draft) -> Draft? {
+        guard draft.turn == .again, case .deletion = Content(draft.content.bytes) else { return nil }
+        var new: Draft = draft
+        (new.turn, new.seed) = (.first, nil)
+        return new
     }
 
     /// A copy leaves only under its id, and only if all who would get it were meant to.

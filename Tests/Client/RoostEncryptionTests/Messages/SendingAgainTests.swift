@@ -20,9 +20,9 @@ import Testing
         try server.edit(.add([Address(new.user)]), by: alice, server.signature(of: alice, adding: new))
     }
 
-    private func lose(to chat: Address) throws -> MessageID {
+    private func lose(_ content: Content = .text("lost"), to chat: Address) throws -> MessageID {
         bob.tamper = { _ in nil }
-        try server.send(.text("lost"), from: alice, to: chat)
+        try server.send(content, from: alice, to: chat)
         bob.tamper = { $0 }
         return try #require(alice.session.keptMessages.last).id
     }
@@ -126,6 +126,25 @@ import Testing
         try add(carol)
         try restore(lost)
         #expect(carol.shown.isEmpty && alice.actions.contains(.notSentAgain(lost, server.address)))
+    }
+
+    @Test func `a deletion goes as a new message then`() throws {
+        let deletion: Content = .deletion(try lose(to: server.address))
+        let lost = try lose(deletion, to: server.address)
+        try add(try server.logIn("carol"))
+        try restore(lost)
+        #expect(bob.shown.contains(deletion) && !alice.actions.contains(.notSentAgain(lost, server.address)))
+        let kept: [KeptMessage] = alice.session.keptMessages.filter { $0.content == deletion }
+        #expect(kept.count == 1 && kept.first?.id != lost)
+    }
+
+    @Test func `its sender is told if the nodes refuse that`() throws {
+        let lost = try lose(.deletion(try lose(to: server.address)), to: server.address)
+        try add(try server.logIn("carol"))
+        server.confirms = false
+        try restore(lost)
+        var session = alice.session
+        #expect(session.failed(try #require(alice.posts.last).id).contains(.notSentAgain(lost, server.address)))
     }
 
     @Test(arguments: [false, true], [false, true])
