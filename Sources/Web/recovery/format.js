@@ -15,7 +15,7 @@ import { Refused } from "../encryption/refused.js";
  * @property {string[]} contents Payloads of the types `verified`, `group keys`, `blocks` and `lifetimes`.
  * @property {string[]} accepted
  * @property {Record<string, string>} [identities] By user. Release 0.7 has saved none.
- * @property {number} [unsavedFiles] How many files of its messages the device had, and the backup lacks.
+ * @property {number} [unsavedFiles] How many files of its messages the backup lacks.
  * @property {Record<string, string>} apps What only one kind of app understands.
  */
 

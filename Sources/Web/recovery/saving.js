@@ -121,7 +121,8 @@ async function saveRound({ api, client }, checksFiles, progress) {
     // A lifetime that was switched off outdates older backups.
     const lifetimes = tellLifetimes(chats.filter(({ lifetimeS, lifetimeAtMs }) => lifetimeS || lifetimeAtMs));
     const head = {
-        savedAtMs: 0, parts: [...parts.values()], accepted, identities, unsavedFiles: unsavedCount(writer.state),
+        savedAtMs: 0, parts: [...parts.values()], accepted, identities,
+        unsavedFiles: unsavedCount({ ...writer.state, unsaved: writer.state.leftOut }),
         apps: { ...before.apps, browser: await browserSettings(chats) },
         contents: [...contents, ...lifetimes].map((content) => toBase64(writeContent(content))),
     };

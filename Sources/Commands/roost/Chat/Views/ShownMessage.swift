@@ -26,7 +26,7 @@ struct ShownMessage {
     /// The line for scripts.
     var plainText: String {
         if isNews { return "* \(title): \(text)" }
-        guard message.isOwn else { return "\(sender)> \(text)" }
+        guard message.isOwn else { return "\(message.author)\(place)> \(text)" }
         if let failure = message.failure {
             return "! not \(message.loss == nil ? "sent" : "delivered") to \(title): \(text) (\(failure))\(advice)"
         }
@@ -37,7 +37,7 @@ struct ShownMessage {
     var fullText: String {
         if isNews { return "\(message.time.words) * \(title): \(text)" }
         let head = "\(message.time.words) #\(message.id)"
-        guard message.isOwn else { return "\(head) \(sender): \(text)" }
+        guard message.isOwn else { return "\(head) \(author)\(place): \(text)" }
         return "\(head) → \(title): \(text)  \(mark)\(message.isFromThisDevice ? "" : "  (from another device)")"
     }
 
@@ -48,7 +48,7 @@ struct ShownMessage {
             || [.changeLost, .notSentAgain, .blocked, .groupGone].contains { $0 == message.note }
     }
 
-    private var sender: String { message.conversation.hasPrefix("~") ? "\(author)@\(title)" : author }
+    private var place: String { message.conversation.hasPrefix("~") ? "@\(title)" : "" }
 
     private var mark: String {
         switch message.status {
