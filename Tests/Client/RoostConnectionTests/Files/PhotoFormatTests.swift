@@ -155,8 +155,8 @@ import Testing
     }
 
     @Test func `a WebP file without a picture is refused`() {
-        let chunks: [UInt8] = WebPFile.chunk("VP8X", [UInt8](repeating: 0, count: 10))
-        #expect(PhotoFormat.webP.cleaned(WebPFile.chunk("RIFF", Self.text("WEBP") + chunks)) == nil)
+        let head: [UInt8] = Self.text("RIFF\u{16}\0\0\0WEBPVP8X\n\0\0\0")
+        #expect(PhotoFormat.webP.cleaned(head + [UInt8](repeating: 0, count: 10)) == nil)
     }
 
     @Test func `a WAV file is refused unless the length of its sound is right`() {
