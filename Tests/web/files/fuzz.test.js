@@ -64,7 +64,9 @@ const frame = `\xff\xd8${scan}\xff\xd9`;
 
 test("a film of JPEGs does not become its first frame, but a photo loses its second picture", async () => {
     for (const gap of ["", "\0\0\xff"]) same(await cleaned(bytesOf(frame + gap + frame)), undefined);
-    same(await cleaned(bytesOf(`\xff\xd8${jpeg("\xe1", "http")}${scan}\xff\xd9${frame}`)), bytesOf(frame));
+    const photo = `\xff\xd8${jpeg("\xe1", "http")}${scan}\xff\xd9`;
+    same(await cleaned(bytesOf(photo + frame)), bytesOf(frame));
+    same(await cleaned(bytesOf(photo.repeat(20))), undefined);
 });
 
 test("a JPEG without its end does not count as cleaned", async () => {

@@ -88,6 +88,18 @@ struct Draft: Equatable, Sendable {
     }
 }
 
+extension [Draft] {
+    /// A deletion shows a later member nothing, so it can go as a new message. Its old copy stays until `sent`.
+    mutating func renew(deletion draft: Draft) -> Draft? {
+        guard draft.turn == .again, case .deletion = Content(draft.content.bytes),
+            let index = firstIndex(where: { $0.id == draft.id })
+        else { return nil }
+        self[index].turn = .first
+        self[index].seed = nil
+        return self[index]
+    }
+}
+
 /// A message that cannot be read yet.
 struct UnreadMessage: Equatable, Sendable {
     /// How often the sender is asked for the message.

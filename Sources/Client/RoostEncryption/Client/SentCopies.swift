@@ -304,14 +304,6 @@ struct SentCopies: Equatable, Sendable {
     /// The same, also for a deletion that goes as a new message.
     func earlier(of draft: Draft) -> SentCopy? { all.first { $0.source?.draft == draft.id } }
 
-    /// A deletion shows a later member nothing, so it can go as a new message. Its old copy stays until `sent`.
-    func renew(deletion draft: Draft) -> Draft? {
-        guard draft.turn == .again, case .deletion = Content(draft.content.bytes) else { return nil }
-        var new: Draft = draft
-        (new.turn, new.seed) = (.first, nil)
-        return new
-    }
-
     /// A copy leaves only under its id, and only if all who would get it were meant to.
     func allow(_ draft: Draft, with seed: PayloadSeed?, for users: [UserName], people: [UserName: PersonState]) -> Bool
     {

@@ -15,6 +15,7 @@ const pngChunks = [
 const webpPictures = ["VP8 ", "VP8L", "ANMF"];
 const webpChunks = [...webpPictures, "ALPH", "ANIM", "ICCP"];
 const webpFlags = { exif: 0x08, xmp: 0x04 };
+const furtherPicturesMax = 16;
 const markers = { start: 0xd8, end: 0xd9, scan: 0xda, jfif: 0xe0, exif: 0xe1, colours: 0xe2, adobe: 0xee };
 
 /** @param {number} value */
@@ -68,8 +69,7 @@ export function cleanJpeg(bytes) {
         while (bytes[at + 1] === 0xff) at++;
         const marker = bytes[at + 1];
         if (marker === markers.end) {
-            // A camera's photo may have further pictures. Others are the frames of Motion JPEG.
-            need(hasScan && (isPhoto || !beginsJpeg(bytes.subarray(at + 2))));
+            need(hasScan && !isFilm(bytes.subarray(at + 2), isPhoto));
             return [...parts, bytes.subarray(at, at + 2)];
         }
         need(marker !== markers.start);
@@ -83,10 +83,20 @@ export function cleanJpeg(bytes) {
     }
 }
 
-/** @param {Uint8Array} bytes Padding may come first. */
-function beginsJpeg(bytes) {
+/**
+ * Whether frames of Motion JPEG follow, perhaps behind padding.
+ *
+ * @param {Uint8Array} bytes
+ * @param {boolean} isBehindPhoto A camera's photo may have a few further pictures.
+ */
+function isFilm(bytes, isBehindPhoto) {
     const at = bytes.findIndex((byte) => byte !== 0 && byte !== 0xff);
-    return bytes[at - 1] === 0xff && bytes[at] === markers.start;
+    if (bytes[at - 1] !== 0xff || bytes[at] !== markers.start) return false;
+    let starts = 0;
+    for (let i = at; i >= 0; i = bytes.indexOf(markers.start, i + 1)) {
+        if (bytes[i - 1] === 0xff && bytes[i + 1] === 0xff) starts++;
+    }
+    return !isBehindPhoto || starts > furtherPicturesMax;
 }
 
 /** @param {number} marker @param {Uint8Array} content */

@@ -145,6 +145,7 @@ import Testing
         #expect(PhotoFormat.jpeg.cleaned(Self.join(frame, [0, 0, 0xFF], frame)) == nil)
         let photo: [UInt8] = Self.join([0xFF, 0xD8, 0xFF, 0xE1, 0, 6], Self.text("http"), Array(frame[2...]), frame)
         #expect(PhotoFormat.jpeg.cleaned(photo) == frame)
+        #expect(PhotoFormat.jpeg.cleaned((0..<10).flatMap { _ in photo }) == nil)
     }
 
     @Test func `a JPEG without its end is refused if a record follows`() {

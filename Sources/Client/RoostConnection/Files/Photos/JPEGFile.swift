@@ -1,6 +1,7 @@
 /// A JPEG file: segments that begin with 0xFF, a marker and their length. Coded pixels follow each start of a scan.
 enum JPEGFile {
     private static let (startOfImage, startOfScan, endOfImage): (UInt8, UInt8, UInt8) = (0xD8, 0xDA, 0xD9)
+    private static let furtherPicturesMax: Int = 16
 
     /// What follows the end of the image goes too: phones append further pictures and videos there.
     static func cleaned(_ bytes: [UInt8]) -> [UInt8]? {
@@ -11,8 +12,7 @@ enum JPEGFile {
             guard bytes[position] == 0xFF else { return nil }
             let marker = bytes[position + 1]
             if marker == endOfImage {
-                // A camera's photo may have further pictures. Others are the frames of Motion JPEG.
-                guard hasScan, isPhoto || !beginsImage(bytes[(position + 2)...]) else { return nil }
+                guard hasScan, !isFilm(bytes[(position + 2)...], behindPhoto: isPhoto) else { return nil }
                 return output + [0xFF, endOfImage]
             }
             if marker == 0xE1 || marker == 0xE2 { isPhoto = true }
@@ -37,10 +37,14 @@ enum JPEGFile {
         return hasScan && output.firstRange(of: Array("xmpmeta".utf8)) == nil ? output : nil
     }
 
-    /// Padding may come first.
-    private static func beginsImage(_ bytes: ArraySlice<UInt8>) -> Bool {
+    /// Whether frames of Motion JPEG follow, perhaps behind padding. A camera's photo may have a few further pictures.
+    private static func isFilm(_ bytes: ArraySlice<UInt8>, behindPhoto: Bool) -> Bool {
         let padding: ArraySlice<UInt8> = bytes.prefix { $0 == 0 || $0 == 0xFF }
-        return padding.last == 0xFF && bytes.dropFirst(padding.count).first == startOfImage
+        guard padding.last == 0xFF, bytes.dropFirst(padding.count).first == startOfImage else { return false }
+        let starts: Int = bytes.indices.dropLast(2).count { (index: Int) -> Bool in
+            bytes[index] == 0xFF && bytes[index + 1] == startOfImage && bytes[index + 2] == 0xFF
+        }
+        return !behindPhoto || starts > furtherPicturesMax
     }
 
     private static func kept(of content: [UInt8], marker: UInt8) -> [UInt8]? {

@@ -114,11 +114,7 @@ extension EncryptedSession {
         let gone: [UserName] = link.groups.untold(copies.copy(for: draft)?.formerMembers(keys) ?? [], in: draft.to)
         if !gone.isEmpty { tell(.readersLeft(draft.to, gone)) }
         guard copies.allow(draft, with: seed, for: list.members, people: people) else {
-            if let index = drafts.firstIndex(where: { $0.id == draft.id }), let new = copies.renew(deletion: draft) {
-                drafts[index] = new
-                changes.insert(.draft(new.id))
-                return postToAll(new, list, now: now, random: &random)
-            }
+            if let new = drafts.renew(deletion: draft) { return postToAll(new, list, now: now, random: &random) }
             refuse(draft)
             return true
         }

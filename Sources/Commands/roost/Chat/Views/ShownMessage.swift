@@ -25,6 +25,7 @@ struct ShownMessage {
 
     /// The line for scripts.
     var plainText: String {
+        let text: String = self.text(quoting: quoted?.author ?? "")
         if isNews { return "* \(title): \(text)" }
         guard message.isOwn else { return "\(message.author)\(place)> \(text)" }
         if let failure = message.failure {
@@ -35,6 +36,7 @@ struct ShownMessage {
 
     /// The line for people, with the time and the number by which commands name the message.
     var fullText: String {
+        let text: String = self.text(quoting: quotedAuthor)
         if isNews { return "\(message.time.words) * \(title): \(text)" }
         let head = "\(message.time.words) #\(message.id)"
         guard message.isOwn else { return "\(head) \(author)\(place): \(text)" }
@@ -68,7 +70,7 @@ struct ShownMessage {
             ? ". To repeat it: /erase in that conversation" : ". To send it again: /again #\(message.id)"
     }
 
-    private var text: String {
+    private func text(quoting quotedAuthor: String) -> String {
         var parts: [String] = []
         if message.isForwarded { parts.append("(forwarded)") }
         if let quoted {
