@@ -223,11 +223,11 @@ export class Writer {
 
     /** @param {string} id @param {Blob} copy */
     #uploadCopy(id, copy) {
-        return uploadStored(this.#api, bytesOfId(id), copy, 1).then(() => true, (error) => {
+        return patiently(() => uploadStored(this.#api, bytesOfId(id), copy, 1).then(() => true, (error) => {
             // A file that the server or its proxy refuses must not hold up the messages.
             if (isPassing(error) && error.code !== "UNAVAILABLE") throw error;
             return false;
-        });
+        }), patience);
     }
 
     /** @param {Uint8Array} sealed */

@@ -209,8 +209,17 @@ def test_a_backup_takes_a_late_copy_and_keeps_a_last_one(world):
     act(mira, move, ["files", "away"])
     code = make_code(mira)
     same(saved_files(), [False, False])
+    # The nodes limit the rate: each upload is refused once.
+    act(mira, """const [send, seen] = [home.api.send.bind(home.api), new Set()];
+        home.api.send = async (method, path, options) => {
+            const id = options?.headers?.["Upload-Metadata"];
+            if (!id || seen.has(id)) return send(method, path, options);
+            seen.add(id);
+            return Response.json({ error: { code: "RATE_LIMITED", text: "wait" } }, { status: 429 });
+        }""")
     act(mira, move, ["away", "files"])
     same(saved_files(), [True, True])
+    act(mira, "delete home.api.send")
 
     act(mira, "await (await caches.open('files')).delete(`/v1/media/${value}`)", files[0])
     act(mira, "await (await import('/history/local-store.js')).preferences.put('backup omits', { chats: [value] })",

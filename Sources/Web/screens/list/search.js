@@ -26,8 +26,10 @@ export class Search extends Pane {
     /** @type {Parameters<typeof narrow>[0] | undefined} The latest search that has found all, until entries change. */
     #earlier;
     #changes = 0;
-    /** Rises with each letter, which ends the search that is on its way. */
+    /** Rising ends the search that is on its way. A letter that only narrows that waits for its results. */
     #runs = 0;
+    #asked = "";
+    #typed = Promise.resolve();
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #timer;
     #field = make("input", { type: "search", autocomplete: "off" });
@@ -52,9 +54,9 @@ export class Search extends Pane {
                 make("label", { class: "find grow" }, icon("search", "s"), this.#label, this.#field)),
             this.#results, this.#none);
         this.listen(this.#field, "input", () => {
-            this.#runs++;
+            if (!narrow({ query: this.#asked, found: [] }, this.#field.value)) this.#runs++;
             clearTimeout(this.#timer);
-            this.#timer = setTimeout(() => this.#search(), pauseMs);
+            this.#timer = setTimeout(() => (this.#typed = this.#typed.finally(() => this.#search())), pauseMs);
         });
         this.listen(this.#messages, "click", () => opened.set(this.home, { chat: this.name, text: this.#text }));
         this.listen(this.home, "entries", ({ detail }) => this.#forget(endedIn(detail)));
@@ -97,6 +99,7 @@ export class Search extends Pane {
     async #search() {
         const [text, { database }] = [this.#field.value.trim(), this.home.client];
         const [run, changes] = [++this.#runs, this.#changes];
+        this.#asked = text;
         const known = this.#earlier && narrow(this.#earlier, text);
         const found = known ?? [];
         const show = (/** @type {boolean} */ isComplete) => {
