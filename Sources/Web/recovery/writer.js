@@ -233,7 +233,8 @@ export class Writer {
     /** @param {Uint8Array} sealed */
     async saveHead(sealed) {
         const { code, unsaved = [], waiting, absorbed } = this.state;
-        const [head, drop] = [await uploadPlain(this.#api, sealed), unsaved.length || waiting ? undefined : absorbed];
+        const head = await patiently(() => uploadPlain(this.#api, sealed), patience);
+        const drop = unsaved.length || waiting ? undefined : absorbed;
         demand(await this.#patch({ code, head, drop }));
         this.state.head = head;
         if (drop) this.state.absorbed = undefined;
@@ -247,7 +248,9 @@ export class Writer {
         const whole = new Map([...uploadsOf(before), ...before.attachments].map((id) => [short(id), id]));
         await this.#send("remove", [...this.#listed].flatMap((id) => (needed.has(id) ? [] : whole.get(id) ?? id)));
         for (const id of this.#listed) if (!needed.has(id)) this.#listed.delete(id);
-        for (const id of uploadsOf(before)) if (!needed.has(short(id))) await deleteFile(this.#api, bytesOfId(id));
+        for (const id of uploadsOf(before)) {
+            if (!needed.has(short(id))) await patiently(() => deleteFile(this.#api, bytesOfId(id)), patience);
+        }
     }
 
     /** @param {string} field @param {string[]} ids @returns {Promise<{ missing: string[], full: string[] }>} */
