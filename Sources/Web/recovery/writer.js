@@ -223,11 +223,16 @@ export class Writer {
 
     /** @param {string} id @param {Blob} copy */
     #uploadCopy(id, copy) {
-        return patiently(() => uploadStored(this.#api, bytesOfId(id), copy, 1).then(() => true, (error) => {
+        // After another failure, each attempt could leave one more unfinished upload.
+        const tell = (/** @type {any} */ error) => {
+            if (error.code !== "RATE_LIMITED") throw error;
+        };
+        const upload = () => uploadStored(this.#api, bytesOfId(id), copy, 1);
+        return patiently(upload, { ...patience, tell }).then(() => true, (error) => {
             // A file that the server or its proxy refuses must not hold up the messages.
             if (isPassing(error) && error.code !== "UNAVAILABLE") throw error;
             return false;
-        }), patience);
+        });
     }
 
     /** @param {Uint8Array} sealed */

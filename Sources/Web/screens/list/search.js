@@ -53,16 +53,23 @@ export class Search extends Pane {
             make("div", { class: "bar" }, this.#back,
                 make("label", { class: "find grow" }, icon("search", "s"), this.#label, this.#field)),
             this.#results, this.#none);
-        this.listen(this.#field, "input", () => {
-            if (!narrow({ query: this.#asked, found: [] }, this.#field.value)) this.#runs++;
-            clearTimeout(this.#timer);
-            this.#timer = setTimeout(() => (this.#typed = this.#typed.finally(() => this.#search())), pauseMs);
-        });
+        this.listen(this.#field, "input", () => this.#plan());
         this.listen(this.#messages, "click", () => opened.set(this.home, { chat: this.name, text: this.#text }));
         this.listen(this.home, "entries", ({ detail }) => this.#forget(endedIn(detail)));
         this.listen(this.home, "history", () => this.#forget(new Set()));
         this.listen(window, "hashchange", () => this.#aim());
         this.#aim();
+    }
+
+    #plan() {
+        const isNarrower = narrow({ query: this.#asked, found: [] }, this.#field.value);
+        if (!isNarrower) this.#runs++;
+        clearTimeout(this.#timer);
+        const timer = setTimeout(async () => {
+            if (isNarrower) await Promise.allSettled([this.#typed]);
+            if (timer === this.#timer) this.#typed = this.#search();
+        }, pauseMs);
+        this.#timer = timer;
     }
 
     #aim() {
