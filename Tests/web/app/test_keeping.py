@@ -220,6 +220,9 @@ def test_a_backup_takes_a_late_copy_and_keeps_a_last_one(world):
     act(mira, move, ["away", "files"])
     same(saved_files(), [True, True])
     act(mira, "delete home.api.send")
+    assert act(mira, """let hasHeard = false;
+        const [earlier, own] = [home.backups.save(), home.backups.save(false, () => (hasHeard = true))];
+        return earlier.then(() => hasHeard).finally(() => own)"""), "a save that waits shows no progress"
 
     act(mira, "await (await caches.open('files')).delete(`/v1/media/${value}`)", files[0])
     act(mira, "await (await import('/history/local-store.js')).preferences.put('backup omits', { chats: [value] })",

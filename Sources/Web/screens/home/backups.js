@@ -15,6 +15,8 @@ export class Backups {
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     #timer;
     #nextAtMs = 0;
+    /** @type {Set<import("../../recovery/saving.js").Progress | undefined>} They also hear of a save before theirs. */
+    #watchers = new Set();
     /** Why nothing is saved. */
     problem = "";
     /** @type {import("../../recovery/saving.js").Shortage | undefined} */
@@ -53,7 +55,10 @@ export class Backups {
     /** @param {boolean} [checksFiles] @param {import("../../recovery/saving.js").Progress} [progress] */
     async save(checksFiles, progress) {
         this.#nextAtMs = performance.now() + pauseMs;
-        this.room = await (await import("../../recovery/saving.js")).backUp(this.#home, checksFiles, progress);
+        const { backUp } = await import("../../recovery/saving.js");
+        this.#watchers.add(progress);
+        this.room = await backUp(this.#home, checksFiles, (state) => this.#watchers.forEach((tell) => tell?.(state)))
+            .finally(() => this.#watchers.delete(progress));
         this.dismiss();
     }
 
