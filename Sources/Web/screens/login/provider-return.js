@@ -10,6 +10,8 @@ import { showNotice } from "../doorstep.js";
  */
 export function finishSignOn(answer, goOn) {
     const login = returnFromProvider(answer);
+    // The door shows a refusal, which can come before the door has loaded.
+    login?.catch(() => {});
     if (login) return goOn(login);
     showNotice({
         title: t("This login began elsewhere"),
