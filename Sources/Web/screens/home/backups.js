@@ -57,8 +57,9 @@ export class Backups {
         this.#nextAtMs = performance.now() + pauseMs;
         const { backUp } = await import("../../recovery/saving.js");
         this.#watchers.add(progress);
-        this.room = await backUp(this.#home, checksFiles, (state) => this.#watchers.forEach((tell) => tell?.(state)))
-            .finally(() => this.#watchers.delete(progress));
+        this.room = await backUp(this.#home, checksFiles, (state) => {
+            for (const tell of this.#watchers) tell?.(state);
+        }).finally(() => this.#watchers.delete(progress));
         this.dismiss();
     }
 
