@@ -96,16 +96,21 @@ def test_a_second_device_that_never_had_the_former_keys_waits_too(node, person, 
         expect_hold(tablet, holder, "payslip")
 
 
-def test_no_old_message_is_continued_after_trust(node, person, stack, tmp_path):
-    former = Device("sam", node, tmp_path / "former", stack)
-    Device("bob", node, tmp_path, stack).roost("send", "sam", "hello")
-    former.texts(1)
+def welcome_the_next_sam(node, person):
     give_out_again(node, "sam")
     holder, chat = ready(person("sam", node)), person("bob", node, registers=False)
     chat.enter("/to sam", "welcome")
     chat.prints(WARNING)
     chat.trust("sam")
     holder.prints("welcome")
+    return holder, chat
+
+
+def test_no_old_message_is_continued_after_trust(node, person, stack, tmp_path):
+    former = Device("sam", node, tmp_path / "former", stack)
+    Device("bob", node, tmp_path, stack).roost("send", "sam", "hello")
+    former.texts(1)
+    holder, chat = welcome_the_next_sam(node, person)
     chat.enter("/edit welcome again", "/edit #1 payslip", "/react #1 👍", "/reply #1 salary", "the end")
     chat.prints("not sent to sam: ")
     holder.prints("welcome again")
@@ -134,12 +139,7 @@ def test_the_former_holders_messages_are_marked(node, person, stack, tmp_path):
     former.roost("send", "bob", "before")
     bob.texts(1)
     bob.roost("send", "sam", "hello")
-    give_out_again(node, "sam")
-    holder, chat = ready(person("sam", node)), person("bob", node, registers=False)
-    chat.enter("/to sam", "welcome")
-    chat.prints(WARNING)
-    chat.trust("sam")
-    holder.prints("welcome")
+    holder, chat = welcome_the_next_sam(node, person)
     holder.enter("/to bob", "after")
     chat.prints("sam> after")
     chat.enter("/history", f"/export {tmp_path / 'export'}")
