@@ -16,6 +16,12 @@ const sheetsAtOnce = 32;
 /** @param {Entry} entry @returns {string} */
 const lineOf = ({ call, file, text }) => (call ? "" : fold((file ? file.name : text) ?? "").replaceAll("\n", " "));
 
+/** @param {string} query @param {string} earlier @returns {boolean} Whether it can only have fewer results. */
+export function isNarrower(query, earlier) {
+    const [before, words] = [wordsOf(earlier), wordsOf(query)];
+    return before.length > 0 && before.every((part) => words.some((word) => word.includes(part)));
+}
+
 /**
  * The results of a query among all those of an earlier one. Undefined if it may have others.
  *
@@ -24,8 +30,8 @@ const lineOf = ({ call, file, text }) => (call ? "" : fold((file ? file.name : t
  * @returns {Entry[] | undefined}
  */
 export function narrow(earlier, query) {
-    const [before, words] = [wordsOf(earlier.query), wordsOf(query)];
-    if (before.length === 0 || !before.every((part) => words.some((word) => word.includes(part)))) return undefined;
+    if (!isNarrower(query, earlier.query)) return undefined;
+    const words = wordsOf(query);
     return earlier.found.filter((entry) => words.every((word) => lineOf(entry).includes(word)));
 }
 

@@ -1,5 +1,5 @@
 import { egg, fill, follow, icon, make, picture, tool } from "../../elements/make.js";
-import { narrow, search } from "../../history/search.js";
+import { isNarrower, narrow, search } from "../../history/search.js";
 import { t } from "../../languages/text.js";
 import { fold, matcher, wordsOf } from "../../typing/search.js";
 import { pathTo, route } from "../../wording/route.js";
@@ -62,11 +62,11 @@ export class Search extends Pane {
     }
 
     #plan() {
-        const isNarrower = narrow({ query: this.#asked, found: [] }, this.#field.value);
-        if (!isNarrower) this.#runs++;
+        const waits = isNarrower(this.#field.value, this.#asked);
+        if (!waits) this.#runs++;
         clearTimeout(this.#timer);
         const timer = setTimeout(async () => {
-            if (isNarrower) await Promise.allSettled([this.#typed]);
+            if (waits) await Promise.allSettled([this.#typed]);
             if (timer === this.#timer) this.#typed = this.#search();
         }, pauseMs);
         this.#timer = timer;
