@@ -58,9 +58,10 @@ def test_the_chat_cleans_a_gif_and_a_recording_and_warns_of_a_photo_in_a_documen
     assert files["place.wav"][8:] == form + sound[-1608:]
 
 
-@pytest.mark.parametrize("room, warned", [("1G", ["place.gif", "place.pdf"]), ("0", ["place.gif", "plain.gif"])])
+@pytest.mark.parametrize("room, warned", [
+    ("1G", ["place.gif", "place.pdf"]), ("0", ["place.gif", "plain.gif", "place.pdf", "plan.txt"])])
 def test_the_chat_warns_before_it_forwards_what_may_have_a_position(start_cluster, roost, tmp_path, room, warned):
-    """Without a copy, only the kind of a file is known."""
+    """Without a copy, nothing is known: a name proves no kind."""
     files = {"place.gif": GIF, "plain.gif": b"".join(PICTURE), "place.pdf": PDF, "plan.txt": b"soup at eight"}
     for name, content in files.items():
         (tmp_path / name).write_bytes(content)

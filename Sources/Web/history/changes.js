@@ -116,7 +116,7 @@ export class Changes {
     /** @param {IDBValidKey} key Of a record in `payloads` whose time is over. @param {number} nowMs */
     async expireRecord(key, nowMs) {
         if (Array.isArray(key) && key[0] === "reports") await this.marks.endReports(`${key[1]}`, nowMs, this.own);
-        else this.#payloads.delete(key);
+        else await this.messages.endEarly(key);
     }
 
     /** @param {number} key @param {Partial<Entry>} fields */

@@ -1,7 +1,7 @@
 import { fromBase64 } from "../encryption/bytes.js";
 import { isPlaceholder } from "./entry.js";
 import { result } from "./transaction.js";
-import { entryFrom } from "./transfer.js";
+import { entryFrom, isOfUnencrypted } from "./transfer.js";
 import { below, deletionsKey, voidSheets } from "./upkeep.js";
 import { goneKey } from "./witness.js";
 
@@ -49,7 +49,8 @@ export class Intake {
         const stored = await database.read("payloads", (payloads) => result(payloads.get(["intake", job.name])));
         intake.progress = stored ?? intake.progress;
         for await (const { chat, atMs, type, message, lifetimeS } of database.everyEntry()) {
-            if (type !== "text" || !message || lifetimeS) intake.#times.add(`${chat} ${atMs}`);
+            const isNamed = type === "text" && message && !isOfUnencrypted(message) && !lifetimeS;
+            if (!isNamed) intake.#times.add(`${chat} ${atMs}`);
         }
         return intake;
     }
@@ -119,6 +120,11 @@ export class Intake {
             } else added.push({ ...entry, key: await places.next(entry.atMs) });
         }
         await insert(changes, transaction, added);
+        // An edit or a deletion can come before its message.
+        const early = new Set(await result(payloads.index("endsAtMs").getAllKeys()));
+        for (const key of added.map(({ chat, message }) => `${chat} ${message}`).filter((key) => early.has(key))) {
+            await changes.messages.applyEarly(key, (change) => !this.#job.undeletes || !this.#isDoubtful(change));
+        }
         // What the other devices have confirmed is no longer all.
         if (progress.added > this.progress.added) payloads.delete(below("confirmed"));
         return { ...progress, anchor: places.anchor };
@@ -149,7 +155,7 @@ export class Intake {
         return entry.type === "text" && (isPlaceholder(same) || isBack);
     }
 
-    /** @param {Entry} line Whether the thief of a device of this account can have deleted its message. */
+    /** @param {Pick<Entry, "isByAdmin" | "author">} change Whether the thief of an own device can have made it. */
     #isDoubtful({ isByAdmin, author }) {
         return isByAdmin ? isByAdmin === "doubtful" : author === this.#database.user;
     }
@@ -177,11 +183,6 @@ async function insert(changes, transaction, added) {
         if (entry.tick) chat.ticking = undefined;
     }
     await voidSheets(payloads, added.map(({ key }) => key));
-    // An edit or a deletion can come while its message is on its way.
-    const early = new Set(await result(payloads.index("endsAtMs").getAllKeys()));
-    for (const { chat, message } of added) {
-        if (early.has(`${chat} ${message}`)) await changes.messages.applyEarly(`${chat} ${message}`);
-    }
 }
 
 /** Gives new entries rising keys, between those that are here, by their time. Whole numbers stay free for arrivals. */

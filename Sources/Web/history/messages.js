@@ -16,6 +16,8 @@ import { isBarred, isOpenToMembers } from "./writers.js";
 /** How many changes wait for one message. */
 const earlyMax = 200;
 const earlyLifetimeS = 14 * 24 * 3600;
+/** For how many messages deletions wait longer. */
+const lastingMax = 2000;
 /** The types that wait for a page, as chores. */
 const notes = ["transfer", "transfer report", "wanted files", "supplied files"];
 const notesMax = 1000;
@@ -76,11 +78,24 @@ export class Messages {
         await this.applyEarly(key);
     }
 
-    /** @param {string} key The conversation and the id of a message for which changes may have waited. */
-    async applyEarly(key) {
+    /**
+     * @param {string} key The conversation and the id of a message for which changes may have waited.
+     * @param {(change: Message) => boolean} [counts]
+     */
+    async applyEarly(key, counts = () => true) {
         const early = await result(this.#payloads.get(key));
         if (early) this.#payloads.delete(key);
-        for (const change of early?.changes ?? []) await this.change(change);
+        for (const change of early?.changes ?? []) if (counts(change)) await this.change(change);
+    }
+
+    /** @param {IDBValidKey} key Its changes have waited in vain. Deletions stay: a backup can bring their message. */
+    async endEarly(key) {
+        /** @type {Message[]} */
+        const waited = (await result(this.#payloads.get(key)))?.changes ?? [];
+        const changes = waited.filter(({ content }) => content.type === "deletion");
+        const count = changes.length > 0 ? await result(this.#payloads.index("endsAtMs").count(Infinity)) : lastingMax;
+        if (count < lastingMax) this.#payloads.put({ changes, endsAtMs: Infinity }, key);
+        else this.#payloads.delete(key);
     }
 
     /** @param {Message} message Whether it has no line, and a later one of its author has. The account had it then. */
@@ -289,7 +304,9 @@ export class Messages {
         const next = entry && changed(entry, message);
         const key = `${message.chat} ${toBase64(about)}`;
         // Each device has its own stream. The text of an edit must not stay if its message is gone, or never comes.
-        if (!entry && !(await result(this.#payloads.get(`${key} ${message.author}`)))) {
+        const isWanted = async () => !await result(this.#payloads.get(`${key} ${message.author}`))
+            || (type === "deletion" && await result(this.#payloads.get(goneKey(toBase64(about)))) === "here");
+        if (!entry && await isWanted()) {
             const lifetimeS = Math.max((await this.#store.chat(message.chat)).lifetimeS || Infinity, 60);
             const changes = [...((await result(this.#payloads.get(key)))?.changes ?? []), message];
             const hasText = changes.some(({ content }) => content.text);

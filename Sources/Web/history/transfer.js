@@ -13,6 +13,9 @@ import { ticks } from "./ticks.js";
 
 const marks = /** @type {const} */ (["delivered", "read"]);
 
+/** @param {string} [id] @returns {boolean} Whether it begins with eight bytes of zero, as no payload's hash does. */
+export const isOfUnencrypted = (id) => /^A{10}[A-D]/.test(id ?? "");
+
 /** @param {Omit<Entry, "key">} entry @returns {Saved | undefined} */
 export function savedOf(entry) {
     const { chat, author, atMs, message: id, answers, isForwarded: forwarded, reactions, tick, event } = entry;

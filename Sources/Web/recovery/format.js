@@ -16,6 +16,7 @@ import { Refused } from "../encryption/refused.js";
  * @property {string[]} accepted
  * @property {Record<string, string>} [identities] By user. Release 0.7 has saved none.
  * @property {number} [unsavedFiles] How many files of its messages the backup lacks.
+ * @property {import("./unmet.js").Unmet[]} [deletions]
  * @property {Record<string, string>} apps What only one kind of app understands.
  */
 

@@ -14,6 +14,7 @@ import { followContacts, frozen } from "./contacts.js";
 import { changeChain, publishPrekey } from "./entries.js";
 import { deviceOf, merge, mergeOldest, openHead, openHeadBy, parse } from "./format.js";
 import { BackupReading } from "./reading.js";
+import { afterDeletions } from "./unmet.js";
 
 // A new device takes the place of the lost ones.
 
@@ -52,7 +53,7 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
     const reading = await loadBackups(home, chain, [keys], selection);
     const { backups, isDamaged } = reading;
 
-    const { records, ...people } = await followContacts(home.api, backups, merge(backups.map((one) => one.records)));
+    const { records, ...people } = await followContacts(home.api, backups, merge(afterDeletions(backups)));
     const contents = backups.flatMap((backup) => backup.contents).reverse().map((one) => readContent(fromBase64(one)));
     const apps = Object.assign({}, ...backups.map((backup) => backup.apps).reverse());
     const { chats = [], language, shows, omits } = settingsIn(apps);
@@ -80,7 +81,8 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
     await changeChain(home, { added: own, signer: keys.own, removes: () => removesOthers });
     if (removesOthers) await endOtherLogins(home, own.device);
     await client.ownChain();
-    return { savedAtMs, count: present, missing, unsavedFiles: backups[0]?.unsavedFiles ?? 0 };
+    const unsavedFiles = Math.max(0, ...backups.map((backup) => backup.unsavedFiles ?? 0));
+    return { savedAtMs, count: present, missing, unsavedFiles };
 }
 
 /**
@@ -92,7 +94,7 @@ export async function recover(home, typed, { removesOthers, ...selection }) {
  */
 export async function takeOver(home, selection) {
     const reading = await loadBackups(home, await home.client.ownChain(), [], selection);
-    await addMissing(reading, merge(reading.backups.map((backup) => backup.records)));
+    await addMissing(reading, merge(afterDeletions(reading.backups)));
 }
 
 /**
@@ -133,8 +135,9 @@ export async function takeOverVersions(home, versions, { devices, skipsDamage, r
     const latest = new Map(versions.map((one) => [one.device, one]));
     const chosen = (readsAll ? versions : [...latest.values()]).filter(({ device }) => devices.includes(device));
     const reading = await new BackupReading(home, progress).load(chosen, skipsDamage, readsAll);
-    const all = reading.backups.map(({ records }) => records);
-    return (await addMissing(reading, readsAll ? mergeOldest(all) : merge(all), readsAll)).added;
+    const { backups } = reading;
+    const records = readsAll ? mergeOldest(backups.map((one) => one.records)) : merge(afterDeletions(backups));
+    return (await addMissing(reading, records, readsAll)).added;
 }
 
 /** @param {BackupReading} reading @param {Saved[]} records */

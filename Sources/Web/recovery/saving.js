@@ -9,6 +9,7 @@ import { distrustSheets } from "../history/sheets.js";
 import { savedChats } from "../history/transfer.js";
 import { savedChoice } from "../languages/choice.js";
 import { sealHead } from "./format.js";
+import { unmetDeletions } from "./unmet.js";
 import { Writer } from "./writer.js";
 
 // Writes this device's backup.
@@ -121,7 +122,7 @@ async function saveRound({ api, client }, checksFiles, progress) {
     // A lifetime that was switched off outdates older backups.
     const lifetimes = tellLifetimes(chats.filter(({ lifetimeS, lifetimeAtMs }) => lifetimeS || lifetimeAtMs));
     const head = {
-        savedAtMs: 0, parts: [...parts.values()], accepted, identities,
+        savedAtMs: 0, parts: [...parts.values()], accepted, identities, deletions: await unmetDeletions(client.database),
         unsavedFiles: unsavedCount({ ...writer.state, unsaved: writer.state.leftOut }),
         apps: { ...before.apps, browser: await browserSettings(chats) },
         contents: [...contents, ...lifetimes].map((content) => toBase64(writeContent(content))),

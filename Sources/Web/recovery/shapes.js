@@ -45,4 +45,7 @@ export const checkHead = checking(objectOf({
     apps: objectOf({}, { browser: jsonOf(objectOf({}, {
         chats: listOf(objectOf({ name: isText })), omits: objectOf({}, { chats: listOf(isText) }),
     })) }),
-}, { identities: (all) => Object.values(all).every(isBytes), unsavedFiles: Number.isSafeInteger }));
+}, {
+    identities: (all) => Object.values(all).every(isBytes), unsavedFiles: Number.isSafeInteger,
+    deletions: listOf(objectOf({ id: isBytes, chat: isText, author: isText, atMs: isTime })),
+}));

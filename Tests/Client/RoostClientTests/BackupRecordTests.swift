@@ -45,6 +45,15 @@ struct BackupRecordTests {
         #expect(head.identities == ["erin": Data(repeating: 7, count: 32)])
     }
 
+    @Test func `the first head with deletions opens`() throws {
+        let file = URL(fileURLWithPath: #filePath).appending(path: "../../../released/records/backup-deletions")
+        let head = try JSONDecoder().decode(BackupFormat.Head.self, from: Data(contentsOf: file.standardized))
+        let json = #"[{"id": "AAAAAAAAAAAAAAAAAAAACg==", "chat": "~coop", "author": "jonas", "atMs": 10}]"#
+        let records = try JSONDecoder().decode([BackupFormat.Record].self, from: Data(json.utf8))
+        let left = try JSONEncoder().encode(UnmetDeletion.apply(head.deletions ?? [], to: records))
+        #expect(String(decoding: left, as: UTF8.self) == #"[{"id":"AAAAAAAAAAAAAAAAAAAACg=="}]"#)
+    }
+
     @Test func `backups are joined as the vectors say`() {
         for merge in vectors.merges { #expect(BackupFormat.merge(merge.backups) == merge.merged, "\(merge.rule)") }
     }

@@ -82,6 +82,47 @@ struct TransferredRecordTests {
         #expect(try old.texts() == ["egg", "hen"])
     }
 
+    @Test(arguments: [false, true])
+    func `lines that release 0-7 has named by their index stay apart`(isBackup: Bool) throws {
+        let id: String = Data(MessageID(unencrypted: Array("line 0".utf8)).bytes).base64EncodedString()
+        let backups: [Records] = try [("egg", 1), ("hen", 2)].map { text, time in
+            let content: String = Data(try Content.text(text).json()).base64EncodedString()
+            let json: String = #"""
+                [{"id": "\#(id)", "chat": "bob", "author": "bob", "atMs": \#(time), "content": "\#(content)"},
+                {"id": "\#(id)"}]
+                """#
+            return try JSONDecoder().decode(Records.self, from: Data(json.utf8))
+        }
+        for _ in 0..<2 {
+            if isBackup {
+                try new.run { try BackupFormat.merge(backups).forEach(BackupRecords($0).restore) }
+            } else {
+                for records in backups { #expect(try take(records) == [1, 0]) }
+            }
+            #expect(try new.texts() == ["egg", "hen"])
+        }
+    }
+
+    @Test(arguments: [("bob", nil, true), ("carol", "bob", true), ("carol", nil, false)] as [(String, String?, Bool)])
+    func `a deletion counts in a recovery although its device never had the message`(
+        sender: String, named: String?, counts: Bool
+    ) throws {
+        let hash: MessageID = try old.receive(.text("spam"), in: TestHistory.group)
+        let later: TestHistory = try TestHistory()
+        try later.receive(.deletion(hash, author: named), from: sender, in: TestHistory.group)
+        let deletions: [UnmetDeletion]? = try later.run { history in
+            for claim in try AdminDeletions(history).claims() {
+                try AdminDeletions(history).decide(claim, admins: ["carol"])
+            }
+            return try UnmetDeletion.all(in: history)
+        }
+        let saved: Records = try records()
+        try new.run { try UnmetDeletion.apply(deletions ?? [], to: saved).forEach(BackupRecords($0).restore) }
+        #expect(try new.texts() == (counts ? [] : ["spam"]))
+        try later.run { _ = try BackupRecords($0).takeOver(saved, undeleting: false) }
+        #expect(try later.texts().contains("spam") == !counts)
+    }
+
     @Test func `one that cannot be stored does not count`() throws {
         let json: String = #"""
             [{"id": "AQEBAQEBAQEBAQEBAQEBAQ==", "chat": "bob", "author": "bob", "atMs": 1, "content": "e30="},

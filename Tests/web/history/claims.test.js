@@ -14,6 +14,9 @@ import { Intake } from "../../../Sources/Web/history/intake.js";
 import { deleteAsAdmin } from "../../../Sources/Web/history/outgoing.js";
 import { choicesOf, savedOf, takeChoices } from "../../../Sources/Web/history/transfer.js";
 import { merge, mergeOldest } from "../../../Sources/Web/recovery/format.js";
+import { withoutNumberedIds } from "../../../Sources/Web/recovery/numbered.js";
+import { checkHead } from "../../../Sources/Web/recovery/shapes.js";
+import { afterDeletions, unmetDeletions } from "../../../Sources/Web/recovery/unmet.js";
 import { settleClaims } from "../../../Sources/Web/session/claims.js";
 import { same, test } from "../suite.js";
 
@@ -345,6 +348,59 @@ if (globalThis.indexedDB) {
             await reader.restore([...after, ...before].map((record) => ({ ...record, chat: "jonas" })), "backup");
             same((await reader.database.entries("jonas")).map(({ text }) => text), ["Egg 10"]);
         });
+    });
+
+    test("a deletion counts in a recovery although its device lacks the message", async () => {
+        const records = await onDevice((reader) => reader.take(text()).then(() => reader.saved()));
+        const sample = new URL("../../released/records/backup-deletions", import.meta.url);
+        const clear = (/** @type {Reader} */ reader) =>
+            reader.take(text()).then(() => clearChat(reader.database, group));
+        /** @type {[(reader: Reader) => Promise<unknown>, string[]][]} */
+        const cases = [
+            [(reader) => reader.take(byAdmin()), []], [(reader) => reader.take(byAuthor), []],
+            [(reader) => clear(reader).then(() => reader.take(byAuthor)), []],
+            [(reader) => reader.take(message(20, "ada", { type: "deletion", about: idOf(10) })), ["Egg 10"]],
+            [(reader) => reader.take(message(49 * hour, "jonas", { type: "deletion", about: idOf(10) })), ["Egg 10"]],
+        ];
+        for (const [i, [hear, lines]] of cases.entries()) {
+            const deletions = await onDevice(async (reader) => {
+                await hear(reader);
+                await reader.database.removeEnded(Date.now() + 60 * 24 * hour);
+                return unmetDeletions(reader.database);
+            });
+            if (i === 0) same(deletions, checkHead(await (await fetch(sample)).json()).deletions);
+            await onDevice(async (reader) => {
+                await reader.restore(merge(afterDeletions([{ records: [], deletions }, { records }])), "backup");
+                same(await reader.lines(), lines, `Case ${i}`);
+            });
+        }
+    });
+
+    test("earlier versions undo a thief's deletion of a message that was never here", async () => {
+        const records = await onDevice((reader) =>
+            reader.take(message(10, user, { type: "text", text: "Egg" })).then(() => reader.saved()));
+        for (const undeletes of [false, true]) {
+            await onDevice(async (reader) => {
+                await reader.take(message(20, user, { type: "deletion", about: idOf(10) }));
+                await reader.restore(records, "backup", {}, undeletes);
+                same(await reader.lines(), [undeletes ? "Egg" : "by author"]);
+            });
+        }
+    });
+
+    test("lines that release 0.7 has named by their index stay apart", async () => {
+        const id = "AAAAAAAAAABQeVjUh4uSwA==";
+        const [egg, hen] = (await onDevice((reader) => reader.take(text(10), text(11)).then(() => reader.saved())))
+            .map((record) => ({ ...record, id }));
+        const backups = await Promise.all([[egg, { id }], [hen]].map(withoutNumberedIds));
+        for (const before of [[], [egg]]) {
+            await onDevice(async (reader) => {
+                await reader.restore(before, "backup");
+                await reader.restore(merge(backups), "backup");
+                for (const records of backups) await reader.restore(records, "transfer");
+                same(await reader.lines(), ["Egg 10", "Egg 11"]);
+            });
+        }
     });
 
     test("stored choices and claims open", () => onDevice(async (reader) => {

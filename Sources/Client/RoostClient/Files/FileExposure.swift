@@ -4,23 +4,13 @@ import RoostFiles
 
 /// Finds out whether forwarding a message may pass a position on. It needs no network.
 package enum FileExposure {
-    private static let mediaEndings: Set<Substring> = Set(
-        """
-        jpg jpeg png webp gif heic heif hif avif jxl tif tiff dng cr2 cr3 crw nef arw raf orf rw2 pef srw \
-        mov mp4 m4v 3gp webm mkv avi mts m2ts mpg wmv mxf insv lrv \
-        mp3 mp2 aac m4a m4b ogg oga opus spx weba mka flac wav w64 aif aiff aifc caf wma wv tta ape mpc au snd dsf dff
-        """.split(separator: " "))
-
-    /// Looks into the preview and this device's copy. Without a copy, each picture, video and sound counts.
+    /// Looks into the preview and this device's copy. Without a copy, each file counts.
     package static func mayTellPlace(_ id: RoostClient.Message.ID, of client: isolated RoostClient) async throws -> Bool
     {
         guard let file = try client.read({ try $0.file(of: id) }) else { return false }
         let preview: [UInt8] = Array(file.preview)
         if !preview.isEmpty, PhotoFormat(head: preview)?.cleaned(preview) != preview { return true }
-        if let answer = await copyMayHaveMetadata(file, client) { return answer }
-        let ending: Substring = file.name.lowercased().split(separator: ".").dropFirst().last ?? ""
-        let type: String = file.mediaType.lowercased()
-        return mediaEndings.contains(ending) || ["image/", "video/", "audio/"].contains { type.hasPrefix($0) }
+        return await copyMayHaveMetadata(file, client) ?? true
     }
 
     /// `nil` without a copy, or if that is too large.

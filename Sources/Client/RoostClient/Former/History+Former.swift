@@ -3,6 +3,11 @@ import GRDB
 import RoostCore
 import RoostEncryption
 
+extension FormerState {
+    /// Up to release 0.7, an import has named each line by its index alone. A state has at most 500.
+    static let numberedIDs: Set<Data> = Set((0..<500).map { MessageID(unencrypted: Array("line \($0)".utf8)).data })
+}
+
 /// Takes over the lines and the unsent messages of a ``FormerState``.
 extension History {
     private typealias Tracked = (stream: FormerState.Outbound, message: FormerState.Written)

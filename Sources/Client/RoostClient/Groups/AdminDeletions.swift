@@ -18,7 +18,7 @@ package struct AdminDeletions {
         fileprivate var name: String { "adminDeletion \(group) \(sender) \(time) \(target.base64EncodedString())" }
     }
 
-    private static let windowMs: Int64 = Int64(Content.deletion(.pending).changeTimeMilliseconds ?? 0)
+    static let windowMs: Int64 = Int64(Content.deletion(.pending).changeTimeMilliseconds ?? 0)
 
     private let history: History
 

@@ -47,22 +47,15 @@ package struct TransferredRecords {
     /// The line of an admin's deletion takes no message that is here: a stolen device could send it.
     private func take(_ record: BackupFormat.Record, _ chat: String, _ author: String) throws -> Bool {
         guard record.deleted == nil || Address(chat)?.isGroup == true else { return false }
-        let hash: MessageID? = MessageID(column: record.id ?? record.deleted)
+        let hash: MessageID? = MessageID(column: record.name ?? record.deleted)
         guard let hash, try history.hasRead(hash) else {
-            try add(record, hash, to: chat)
+            var read: BackupFormat.Record = record
+            read.unread = nil
+            try BackupRecords(history).restore(read)
             return true
         }
         let sql: String = "SELECT id FROM message WHERE hash = ? AND +conversation = ? AND author = ? AND body IS NOT ?"
         let deleted: Data = try History.json(RoostClient.Message.Body.deleted)
         return try !history.numbers(sql, [hash.data, chat, author, deleted]).isEmpty
-    }
-
-    private func add(_ record: BackupFormat.Record, _ hash: MessageID?, to chat: String) throws {
-        var read: BackupFormat.Record = record
-        read.unread = nil
-        try BackupRecords(history).restore(read)
-        guard let hash, let id = try history.numbers("SELECT id FROM message WHERE hash = ?", [hash.data]).first
-        else { return }
-        try history.applyEarlyChanges(of: hash, to: id, in: chat)
     }
 }

@@ -97,6 +97,10 @@ package struct BackupRecords {
         for row in try history.rows(sql, [id, try History.json(Message.Body.deleted)]) { try note(had: row[0]) }
     }
 
+    func mayBringBack(_ hash: MessageID) throws -> Bool {
+        try !history.rows("SELECT 1 FROM setting WHERE name = 'had ' || hex(?)", [hash.data]).isEmpty
+    }
+
     private func note(had hash: Data) throws {
         try history.run("INSERT OR IGNORE INTO setting VALUES ('had ' || hex(?), ?)", [hash, try History.json(true)])
     }
@@ -117,6 +121,7 @@ package struct BackupRecords {
 
     /// A thief can erase a conversation and delete own messages. The line of another author's deletion stays.
     private func forgetDeletion(of hash: Data) throws {
+        try history.run("DELETE FROM earlyChange WHERE target = ? AND author = ?", [hash, history.user])
         let sql: String = "SELECT 1 FROM message WHERE hash = ? AND (author <> ? OR body IS NOT ? OR note = ?)"
         let deleted: Data = try History.json(Message.Body.deleted)
         let values: StatementArguments = [hash, history.user, deleted, Message.Note.deletedByAdmin.rawValue]
@@ -130,7 +135,7 @@ package struct BackupRecords {
                 id: id, chat: record.chat, author: record.author, atMs: record.atMs, event: record.event)
             return try restore(line)
         }
-        if let id = record.id ?? (record.chat == nil ? record.had : nil) {
+        if let id = record.name ?? (record.chat == nil ? record.had : nil) {
             let lacked: Int = try history.run("DELETE FROM setting WHERE name = 'had ' || hex(?)", [record.id])
             let added: Int = try history.run("INSERT OR IGNORE INTO payload (hash) VALUES (?)", [id])
             guard lacked + added > 0 else { return }
@@ -186,6 +191,7 @@ package struct BackupRecords {
             try history.acknowledge([RoostClient.FailedSend(message)])
         }
         if isOwn, status < .read { try awaitReceipts(for: id, in: chat, record) }
+        if let hash = MessageID(column: record.id) { try history.applyEarlyChanges(of: hash, to: id, in: chat) }
     }
 
     /// The backup's device may have taken a report that corrects a receipt, and a block drops it. So receipts can tell

@@ -88,7 +88,7 @@ extension RoostClient {
         public let isDamaged: Bool
         /// The devices whose backups were selected, but need another code.
         public let unopened: [Device.ID]
-        /// How many files the latest backup lacks, by its own count. Tell the person: they may be lost.
+        /// The most files that one of the backups lacks, by its own count. Tell the person: they may be lost.
         public let unsavedFiles: Int
     }
 }

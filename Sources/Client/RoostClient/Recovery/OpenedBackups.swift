@@ -69,7 +69,9 @@ struct OpenedBackups {
         // A thief chooses the time in a head, but not the order in which the nodes list the versions.
         let asListed: [[BackupFormat.Record]] = backups.map(\.records)
         backups.sort { $0.head.savedAtMs > $1.head.savedAtMs }
-        records = BackupFormat.merge(readsAllVersions ? BackupFormat.firstOfEach(asListed) : backups.map(\.records))
+        let deletions: [UnmetDeletion] = backups.flatMap { $0.head.deletions ?? [] }
+        let latest: [[BackupFormat.Record]] = backups.map { UnmetDeletion.apply(deletions, to: $0.records) }
+        records = BackupFormat.merge(readsAllVersions ? BackupFormat.firstOfEach(asListed) : latest)
         contents = backups.flatMap(\.head.contents).map { Content(Array($0)) }
     }
 
@@ -77,7 +79,7 @@ struct OpenedBackups {
         RoostClient.Recovery(
             savedAt: backups.first.map { Date(milliseconds: $0.head.savedAtMs) },
             messages: messages, isDamaged: isDamaged, unopened: unopened,
-            unsavedFiles: max(0, backups.first?.head.unsavedFiles ?? 0))
+            unsavedFiles: backups.reduce(0) { max($0, $1.head.unsavedFiles ?? 0) })
     }
 
     /// Adds the records, and notes that this device's next backup replaces these.

@@ -109,6 +109,7 @@ extension RoostClient {
 
         var head: BackupFormat.Head = try backupHead(parts: parts, apps: next.apps)
         head.unsavedFiles = next.leftOut.isEmpty ? nil : next.leftOut.count
+        head.deletions = try read(UnmetDeletion.all)
         let digest = Data(Primitives.hash(Array(try History.json(head))))
         if digest != next.digest {
             head.savedAtMs = time

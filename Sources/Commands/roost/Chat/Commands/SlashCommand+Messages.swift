@@ -23,7 +23,8 @@ extension SlashCommand {
             },
             SlashCommand("/delete-for-all #N", "as an admin: delete a member's message") { chat, arguments in
                 let message = try await chat.message(arguments.number() as Int64, isOwn: false)
-                try await chat.confirm("This deletes #\(message.id) of \(message.author) for everybody.") {
+                let author: String = await AuthorName.of(message, in: chat.client)
+                try await chat.confirm("This deletes #\(message.id) of \(author) for everybody.") {
                     try await Moderation.delete(message.id, by: chat.client)
                 }
             },
@@ -49,9 +50,10 @@ extension SlashCommand {
                 let number: Int64? = isNumber ? try arguments.number() as Int64 : try arguments.messageNumber()
                 let message = try await chat.message(number, isOwn: false)
                 let reason: String = arguments.rest ?? ""
-                try await chat.confirm("The operators will see #\(message.id) of \(message.author), and your name.") {
+                let author: String = await AuthorName.of(message, in: chat.client)
+                try await chat.confirm("The operators will see #\(message.id) of \(author), and your name.") {
                     try await chat.client.report(message.id, reason: reason)
-                    chat.note("#\(message.id) is reported, and \(message.author) is not told")
+                    chat.note("#\(message.id) is reported, and \(author) is not told")
                 }
             },
             SlashCommand("/disappear TIME|off", "delete new messages after 30s, 10m, 8h, 7d …") { chat, arguments in
