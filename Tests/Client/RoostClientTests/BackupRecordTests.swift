@@ -48,7 +48,7 @@ struct BackupRecordTests {
     @Test func `the first head with deletions opens`() throws {
         let file = URL(fileURLWithPath: #filePath).appending(path: "../../../released/records/backup-deletions")
         let head = try JSONDecoder().decode(BackupFormat.Head.self, from: Data(contentsOf: file.standardized))
-        let json = #"[{"id": "AAAAAAAAAAAAAAAAAAAACg==", "chat": "~coop", "author": "jonas", "atMs": 10}]"#
+        let json = #"[{"id": "AAAAAAAAAAAAAAAAAAAACg==", "chat": "jonas", "author": "jonas", "atMs": 10}]"#
         let records = try JSONDecoder().decode([BackupFormat.Record].self, from: Data(json.utf8))
         let left = try JSONEncoder().encode(UnmetDeletion.apply(head.deletions ?? [], to: records))
         #expect(String(decoding: left, as: UTF8.self) == #"[{"id":"AAAAAAAAAAAAAAAAAAAACg=="}]"#)

@@ -353,6 +353,7 @@ if (globalThis.indexedDB) {
     test("a deletion counts in a recovery although its device lacks the message", async () => {
         const records = await onDevice((reader) => reader.take(text()).then(() => reader.saved()));
         const sample = new URL("../../released/records/backup-deletions", import.meta.url);
+        const [first] = checkHead(await (await fetch(sample)).json()).deletions ?? [];
         const clear = (/** @type {Reader} */ reader) =>
             reader.take(text()).then(() => clearChat(reader.database, group));
         /** @type {[(reader: Reader) => Promise<unknown>, string[]][]} */
@@ -368,7 +369,7 @@ if (globalThis.indexedDB) {
                 await reader.database.removeEnded(Date.now() + 60 * 24 * hour);
                 return unmetDeletions(reader.database);
             });
-            if (i === 0) same(deletions, checkHead(await (await fetch(sample)).json()).deletions);
+            if (i === 0) same(deletions, [{ ...first, chat: group }]);
             await onDevice(async (reader) => {
                 await reader.restore(merge(afterDeletions([{ records: [], deletions }, { records }])), "backup");
                 same(await reader.lines(), lines, `Case ${i}`);
