@@ -188,16 +188,18 @@ class LostRegion(Globe):
         self.assertIn("Messages restored: 2.", self.terminal(self.asia, "recovery", "use", device="next", input=code))
 
     @contextlib.contextmanager
-    def following(self):
-        """Backs asia up, and saves the changes of the block."""
+    def following(self, node=None):
+        """Backs a region up, by default asia, and saves the changes of the block."""
+        node = node or self.asia
+
         def wait_until_saved():
             # A slow report names too late a time.
             for _ in range(2):
                 now = time.time() * 1000
                 wait_for("the changes are saved", lambda now=now: (
-                    admin(self.asia, "overview").get("follower", {}).get("savedAtMs", 0) > now), 0.2)
+                    admin(node, "overview").get("follower", {}).get("savedAtMs", 0) > now), 0.2)
 
-        words = "backup", self.asia.folder / "backups", "--follow", "--pace", "100", "--data", self.asia.folder / "data"
+        words = "backup", node.folder / "backups", "--follow", "--pace", "100", "--data", node.folder / "data"
         with subprocess.Popen([self.roost, *words]) as follower:
             try:
                 wait_until_saved()
@@ -333,6 +335,66 @@ class LostRegion(Globe):
         self.assertIn("Back up asia", advice)
         self.link(self.europe, self.asia, "asia")
         self.assertEqual(post(self.asia, "users", name="mover", password=PASSWORD), "SIGN_UP_CLOSED")
+
+    def restore_with_movers(self):
+        """Returns the warnings of the restore. The link must list no loss."""
+        warnings = self.restore(self.asia, "--movers-from", self.europe.folder / "backups")
+        self.assertNotIn("lost accounts", self.link(self.europe, self.asia, "asia"))
+        wait_until_linked([self.europe, self.asia])
+        return warnings
+
+    def test_the_former_homes_backups_bring_back_who_has_moved_since_the_backup(self):
+        mover, earlier, _ = (person(self.europe, name) for name in ("mover", "earlier", "freed"))
+        group = found(self.ada, mover)
+        say(self.bob, "mover", "waiting")
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        for name in "earlier", "freed":
+            self.operate(self.europe, "user", "move", name, "--region", "asia")
+        self.operate(self.asia, "user", "disable", "earlier")
+        self.release(self.asia, "freed")
+        self.back_up()
+        self.move("asia")
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        self.assertIn("since the backup: mover. ", self.restore_with_movers())
+        self.assertEqual(earlier.request("GET", "/v1/me"), "ACCOUNT_DISABLED")
+        self.operate(self.asia, "user", "show", "freed", code=1)
+        self.assertEqual(self.home(self.europe, "mover"), "asia")
+        self.move("europe")
+        with mover.session() as socket:
+            read(socket, "waiting")
+        say(self.ada, group, "later")
+        with mover.session() as socket:
+            read(socket, "later")
+        self.assertEqual(members(mover, group), ["ada", "mover"])
+
+    def test_the_former_homes_follower_has_the_last_state_of_who_has_moved(self):
+        mover = person(self.europe, "mover")
+        say(self.bob, "mover", "waiting")
+        self.back_up()
+        with self.following(self.europe):
+            newcomer = person(self.europe, "newcomer")
+            self.operate(self.europe, "user", "disable", "ada")
+            for name in "ada", "mover", "newcomer":
+                self.operate(self.europe, "user", "move", name, "--region", "asia")
+        self.assertIn("since the backup: ada, mover, newcomer. ", self.restore_with_movers())
+        self.assertEqual(self.ada.request("GET", "/v1/me"), "ACCOUNT_DISABLED")
+        self.assertEqual(newcomer.request("GET", "/v1/me")["user"], "newcomer")
+        with mover.session() as socket:
+            read(socket, "waiting")
+
+    def test_a_sender_repeats_what_has_waited_for_a_mover_since_the_former_homes_backup(self):
+        with Chat(self.roost, self.folder, "mover", self.europe):
+            wait_for("its keys", lambda: isinstance(self.ada.request("GET", "/v1/users/mover/keys"), dict))
+        with Chat(self.roost, self.folder, "amy", self.europe) as amy:
+            self.operate(self.europe, "backup", self.europe.folder / "backups")
+            amy.enter("/to mover", "in no backup")
+            wait_for("its tick", lambda: re.search("✓ .*in no backup", amy.output.read_text()))
+            self.back_up()
+            self.move("asia")
+            self.operate(self.europe, "backup", self.europe.folder / "backups")
+            self.restore_with_movers()
+            with Chat(self.roost, self.folder, "mover", self.asia, registers=False) as mover:
+                mover.prints("in no backup")
 
     def test_nobody_signs_up_while_the_region_with_the_loss_cannot_be_asked(self):
         def is_told_to_retry():

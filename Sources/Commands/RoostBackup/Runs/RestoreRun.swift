@@ -64,6 +64,8 @@ public struct RestoreRun: Sendable {
     public var isPartial: Bool = false
     /// The changes after the backup.
     public var replay: ChangeReplay?
+    /// The users from the backups of other regions.
+    public var movers: Movers?
     /// Whether another backup may have data that this one lacks without saying so. The cluster then gets a loss.
     public var leavesDataBehind: Bool = false
     /// What the target has of the former cluster, and where to store that.
@@ -116,8 +118,9 @@ public struct RestoreRun: Sendable {
     /// The nodes resume a restore only with the same time. Other changes need an empty cluster, because no value ever
     /// gives way to an older one. So the last piece moves the time back, by less than a second.
     private func time(of index: BackupIndex) -> WallTime {
-        guard let last = replay?.last else { return index.time }
-        return index.time - .milliseconds(UInt64(1 + (last.series * 499 + last.piece) % 997))
+        let time: WallTime = min(index.time, movers?.oldestAt ?? .highest)
+        guard let last = replay?.last else { return time }
+        return time - .milliseconds(UInt64(1 + (last.series * 499 + last.piece) % 997))
     }
 
     /// A file that the cluster has lost may have been saved before.
@@ -149,7 +152,8 @@ public struct RestoreRun: Sendable {
         let index: BackupIndex = salvage.index
         let hasLoss: Bool = gaps.isEmpty && !leavesDataBehind ? try await inheritsLoss(index) : true
         try await cluster.beginRestore(of: facts, backupAt: time(of: index))
-        var update = AccountUpdate(changes: replay?.changes ?? RegisterChanges(), counts: index.counts)
+        var update = AccountUpdate(
+            changes: replay?.changes ?? RegisterChanges(), movers: movers?.accounts ?? [:], counts: index.counts)
         do {
             try await withThrowingTaskGroup(of: Int.self) { group in
                 var writes = Writes(observer: observer, total: index.packs.reduce(0) { $0 + $1.currentBytes })
@@ -191,17 +195,16 @@ public struct RestoreRun: Sendable {
         _ group: inout ThrowingTaskGroup<Int, any Error>
     ) async throws {
         for pack in index.packs {
-            let isWanted = { (entry: PackEntry) -> Bool in entry.key.kind == .account && pack.isCurrent(entry) }
-            let wanted: [PackEntry] = try await archive.table(of: pack, key: index.key).filter(isWanted)
-            var contents: [[UInt8]] = []
+            var saved: [(entry: PackEntry, bytes: [UInt8])] = []
             if damaged.contains(pack.name) {
-                for entry in wanted { contents.append(try await archive.content(of: entry, in: pack, key: index.key)) }
-            } else if !wanted.isEmpty {
-                let file: [UInt8] = try await archive.file(of: pack)
-                contents = try archive.contents(of: pack, file: file, key: index.key).filter { isWanted($0.entry) }
-                    .map(\.bytes)
+                for entry in try await archive.table(of: pack, key: index.key)
+                where entry.key.kind == .account && pack.isCurrent(entry) {
+                    saved.append((entry, try await archive.content(of: entry, in: pack, key: index.key)))
+                }
+            } else {
+                saved = try await archive.accounts(in: pack, key: index.key) { _ in true }
             }
-            try await restore(zip(wanted, contents).map { try update.apply(to: $1, of: $0) }, &writes, &group)
+            try await restore(saved.map { try update.apply(to: $0.bytes, of: $0.entry) }, &writes, &group)
         }
     }
 

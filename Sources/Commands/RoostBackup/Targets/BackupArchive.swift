@@ -189,6 +189,17 @@ public struct BackupArchive: Sendable {
         return file
     }
 
+    /// The current accounts of a pack that have one of the wanted names. Without any, it reads only the table.
+    func accounts(in pack: Pack, key: MasterKey?, named isWanted: (String) -> Bool) async throws
+        -> [(entry: PackEntry, bytes: [UInt8])]
+    {
+        func counts(_ entry: PackEntry) -> Bool {
+            entry.key.kind == .account && pack.isCurrent(entry) && isWanted(entry.key.name)
+        }
+        guard try await table(of: pack, key: key).contains(where: counts) else { return [] }
+        return try contents(of: pack, file: try await file(of: pack), key: key).filter { counts($0.entry) }
+    }
+
     /// All entries of a pack, current or not, with their contents.
     func contents(of pack: Pack, file: [UInt8], key: MasterKey?) throws -> [(entry: PackEntry, bytes: [UInt8])] {
         let seal = FileSeal(key, salt: pack.salt)

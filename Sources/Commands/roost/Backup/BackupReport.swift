@@ -29,6 +29,7 @@ struct BackupReport: Encodable {
     var otherNumbers: [Int]?
     var changesUntil: String?
     var isClosed: Bool?
+    var movers: [String]?
     /// These only after a run.
     var pruned: PruneReport?
     var recheckedBytes: Int?

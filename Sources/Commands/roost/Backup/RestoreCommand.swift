@@ -42,6 +42,7 @@ struct RestoreCommand: AsyncParsableCommand {
     @Flag(help: "If the backup is damaged, restore all that is whole, and list the rest.")
     var partial: Bool = false
     @OptionGroup var replaying: ReplayOptions
+    @OptionGroup var moving: MoverOptions
     @Flag(help: "Keep people out until you have looked, and run `roost reopen`.")
     var closed: Bool = false
     @OptionGroup var node: NodeOption
@@ -49,6 +50,10 @@ struct RestoreCommand: AsyncParsableCommand {
     func validate() throws {
         guard expect ?? 1 >= 1 else { throw ValidationError("--expect must be at least 1.") }
         guard !closed || !alone else { throw ValidationError("With --closed, give --alone to roost reopen.") }
+        guard !partial || moving.moversFrom.isEmpty else {
+            throw ValidationError("--movers-from needs a whole backup: leave out --partial, and choose a --number.")
+        }
+        for target in moving.moversFrom { _ = try options.with(target: target) }
         guard let slots else { return }
         guard expect != nil else { throw ValidationError("--slots needs --expect.") }
         guard SlotCount(slots) != nil else {
@@ -72,6 +77,8 @@ struct RestoreCommand: AsyncParsableCommand {
             try doubt?.raise(on: opened.display, isChosen: number != nil)
             let replay: ChangeReplay? = try await replaying.changes(
                 after: index, in: archive, saved, on: opened.display, isPartial: partial)
+            let movers: (all: Movers, names: [String])? = try await moving.movers(
+                into: index, of: archive, replay, options: options, display: opened.display)
             let leftBehind: String? = await RestoreDoubt.leftBehind(by: index, in: archive)
             if let leftBehind { opened.display.warn(leftBehind) }
             var former: FormerCluster?
@@ -94,6 +101,7 @@ struct RestoreCommand: AsyncParsableCommand {
                     accounts: ClusterAccounts(admin: admin), files: ClusterFiles(admin: admin), observer: opened.display
                 )
                 (run.isPartial, run.replay, run.leavesDataBehind) = (partial, replay, leftBehind != nil)
+                run.movers = movers?.all
                 run.stamp = former.map { ($0, ClusterHistory(admin: admin, target: options.fullName)) }
                 outcome = try await run.run(index)
                 if !closed, index.facts.clusterVersion >= EpochRecord.regionsVersion {
@@ -122,9 +130,10 @@ struct RestoreCommand: AsyncParsableCommand {
             if let loss { opened.display.warn(loss) }
             (restored.lastWholeNumber, restored.otherNumbers) = (doubt?.whole?.number, choice?.otherNumbers)
             (restored.changesUntil, restored.isClosed) = (replay?.savedAt?.utcText, closed ? true : nil)
-            restored.warnings = opened.display.warnings
+            (restored.movers, restored.warnings) = (movers?.names, opened.display.warnings)
             try opened.display.result(restored, text: RestoreCommand.text(of: restored, lacking: gaps))
             if let region { opened.display.warn(RestoreCommand.linkAdvice(for: region)) }
+            if region != nil, movers == nil { opened.display.say(MoverOptions.advice) }
             let hadLoss: Bool = index.notes?.setback != nil || !gaps.isEmpty
             opened.display.say(
                 RestoreCommand.losses(since: report.shownTime, changesUntil: restored.changesUntil, hadLoss: hadLoss))

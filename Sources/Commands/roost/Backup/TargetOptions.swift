@@ -58,6 +58,15 @@ struct TargetOptions: ParsableArguments {
         }
     }
 
+    /// The same options for another target. Those for S3 do not concern a folder.
+    func with(target: String) throws -> TargetOptions {
+        var other: TargetOptions = self
+        other.target = target
+        if !other.isBucket { (other.endpoint, other.credentials) = (nil, nil) }
+        try other.validate()
+        return other
+    }
+
     /// Runs a command's work, and gives its failures their exit codes.
     func open(showingOn given: BackupDisplay? = nil, _ work: (Opened) async throws -> Void) async throws {
         let display: BackupDisplay = given ?? BackupDisplay(isJSON: json)

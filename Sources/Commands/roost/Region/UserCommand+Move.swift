@@ -40,8 +40,7 @@ extension UserCommand {
             guard detach || answer.home == region else {
                 throw Refused("The move was given up, and \(user.name) stays in \(answer.home). See roost region list.")
             }
-            Output.warning(
-                "Back up \(region) after the move, or give its follower ten seconds: older backups lack the account.")
+            Output.warning("Back up \(region) after the move: the restore of an older backup needs --movers-from.")
             if user.json { return try printJSON(answer) }
             print("\(user.name) is \(answer.home == region ? "at home in" : "moving to") \(region).")
         }
