@@ -50,17 +50,18 @@ def world_options(pytestconfig, roost, port):
 
 
 @pytest.fixture(scope="module")
-def shared_world(chromium, world_options):
-    """What is behind `world`. A file that needs other nodes or another browser defines its own."""
+def shared_world(request, chromium, world_options):
+    """What is behind `world`. It has one node, or as many as the file's `NODES` says, and three with --long. A file
+    that needs other options or another browser defines its own."""
     from .world import World
     with World(world_options, is_short=not build.IS_LONG, browser=chromium) as world:
-        world.start(3, slots=64)
+        world.start(3 if build.IS_LONG else getattr(request.module, "NODES", 1), slots=64)
         yield world
 
 
 @pytest.fixture
 def world(request, shared_world):
-    """A `World` with three ready nodes, which the tests of a file share. The tabs that a test opens end with it."""
+    """A `World` with ready nodes, which the tests of a file share. The tabs that a test opens end with it."""
     shared_world.revive()
     request.node.stash.setdefault(WORLDS, []).append(shared_world)
     before = len(shared_world.contexts)

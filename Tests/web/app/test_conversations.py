@@ -7,6 +7,8 @@ import subprocess
 
 from .world import PHONE, Terminal, nodes, same
 
+NODES = 3
+
 
 def test_register_and_talk(world):
     mira, jonas = world.person("mira"), world.person("jonas", node=1, **PHONE)

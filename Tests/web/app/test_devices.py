@@ -61,7 +61,7 @@ def test_two_tabs_that_open_at_once(world):
 def test_link_and_remove_a_second_browser(world):
     mira, jonas = world.pair(script=DETECTOR, permissions=["camera"], has_worker=True)
     mira.tell(jonas, "Before")
-    second = world.visit(mira.name, node=1).log_in()
+    second = world.visit(mira.name, node=-1).log_in()
     code = scan(second)
     same(code, "".join(second.see(".digits").inner_text().split()))
     mira.add_device("A" * 20)

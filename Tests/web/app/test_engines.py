@@ -3,6 +3,7 @@
 from . import photos, years
 from .world import same
 
+NODES = 3
 SHOWS_PHOTO = "document.querySelector('.photo img')?.naturalWidth === 80"
 PHOTO_STATE = """() => {
     const all = (selector) => [...document.querySelectorAll(selector)];

@@ -19,7 +19,7 @@ def test_lost_phone(world):
             .some((message) => message.textContent.includes("Are you there?"));
     }).observe(document, { childList: true, subtree: true, attributes: true })""")
 
-    phone = world.visit(jonas.name, node=1).log_in()
+    phone = world.visit(jonas.name, node=-1).log_in()
     phone.push("I have no other device")
     phone.enter_password()
     phone.see(".app")

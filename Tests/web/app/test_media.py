@@ -8,6 +8,7 @@ from .photos import Image
 from .review import review
 from .world import HERE, PHONE, Terminal, same
 
+NODES = 3
 SAMPLES = HERE / "samples"
 FULL_BAR = ".wave [d*='v21.25']"
 KEEPS_MICROPHONE = """if (navigator.mediaDevices) {

@@ -8,6 +8,8 @@ import pytest
 from . import years
 from .world import nodes, same, until
 
+NODES = 3
+
 
 def test_photo_and_offline_with_a_reload(world):
     mira, jonas = world.pair(has_worker=True)

@@ -4,6 +4,8 @@ from .review import barriers
 from .screens import tour
 from .world import DESKTOP
 
+NODES = 3
+
 
 def test_axe_finds_nothing_on_any_screen(world):
     found = []

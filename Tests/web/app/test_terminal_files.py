@@ -64,7 +64,7 @@ def test_a_terminal_and_a_browser_take_each_other_s_proof(world):
 
     [copy] = copies(otto)
     copy.unlink()
-    until("all copies of the file", lambda: len(nodes.copies(world.nodes, copy.name)) == 3)
+    until("all copies of the file", lambda: len(nodes.copies(world.nodes, copy.name)) == len(world.nodes))
     url = world.nodes[0].url
     token = request("POST", f"{url}/v1/sessions", {"name": otto.name, "password": PASSWORD}).ok().json()["token"]
     request("DELETE", f"{url}/v1/media/{copy.name}", token=token).ok()

@@ -9,6 +9,8 @@ from .review import review
 from .test_recovery import HISTORY, NEW_PASSWORD, OTHER_CODE, act, link, make_code, recover, save, type_code
 from .world import PASSWORD, PHONE, nodes, same, until
 
+# What is ended at one node must end at the thief's.
+NODES = 3
 THEFT = "Somebody else has my account"
 THIEFS = "stolen horse"
 
