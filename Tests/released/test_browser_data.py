@@ -6,7 +6,7 @@ from . import releases
 from .samples import opening
 
 pytestmark = [
-    pytest.mark.needs("chromium", "libfaketime", "xz-utils"),
+    pytest.mark.needs("chromium", "chromium-headless-shell", "libfaketime", "xz-utils"),
     pytest.mark.usefixtures("browser_packages", "own_network")]
 SAMPLES = [sample for sample in releases.kept() if "browser" in opening.contents_of(sample)]
 

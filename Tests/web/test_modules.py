@@ -29,6 +29,6 @@ def test_client_as_it_is_served(roost, port):
     run("served.js", roost, ROOST_CLUSTER_PORT=str(port))
 
 
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 def test_modules_in_chromium(own_network):
-    run("browser.js", "chromium")
+    run("browser.js", "chromium" if build.IS_LONG else "chromium-headless-shell")

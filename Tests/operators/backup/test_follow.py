@@ -26,7 +26,7 @@ def site(roost, port):
         yield site
 
 
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 def test_what_was_ended_stays_ended_when_all_disks_are_lost(own_network, site):
     site.begin(3)
     finish(site.roost, "key", "new", site.folder / "key")

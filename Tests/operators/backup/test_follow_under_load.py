@@ -43,7 +43,7 @@ def sign_up(site, name):
 
 
 @pytest.mark.long
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 def test_a_disabled_person_stays_out_and_each_message_arrives_once(sites):
     lost, other = sites
     token = nodes.register(lost.node, "disabled")

@@ -10,7 +10,7 @@ from released.samples.browser import Browser
 from released.samples.stage import PASSWORD
 from released.samples.terminal import Terminal
 
-pytestmark = pytest.mark.needs("chromium")
+pytestmark = pytest.mark.needs("chromium", "chromium-headless-shell")
 
 
 @pytest.fixture

@@ -81,7 +81,7 @@ def test_both_are_told_when_no_device_can_send_the_file(service, chat, is_remove
     bob.see("plan.bin was not sent: .*the device that sent it is gone")
 
 
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 def test_a_page_is_told_as_the_reader_and_as_the_author(service):
     ada, bob, laptop = meet(service)
     mira = Browser(service, "mira")
@@ -121,7 +121,7 @@ def test_a_page_is_told_as_the_reader_and_as_the_author(service):
     mira.see(".event", "A reader cannot get your file")
 
 
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 def test_a_page_sends_a_file_with_one_tick_again(service):
     ada, mira = sign_up(service, "ada"), Browser(service, "mira")
     mira.open()
@@ -164,7 +164,7 @@ def test_the_sample_of_the_settings_is_followed(service):
     assert "was not sent" not in bob.printed()
 
 
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 def test_a_page_does_not_send_a_message_again_without_its_file(service):
     ada, mira = sign_up(service, "ada"), Browser(service, "mira")
     mira.open()

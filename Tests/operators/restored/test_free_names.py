@@ -44,7 +44,7 @@ def test_a_listener_hears_of_a_message_whose_keys_went_with_its_author(own_netwo
         wait_for("the warning", lambda: "bob> (waiting for this message)" in errors.read_text())
 
 
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 @pytest.mark.parametrize("loss", ["restore", "unlink"])
 def test_messages_to_the_next_holder_wait(own_network, roost, port, loss):
     with Service(roost, roost, port) as europe, Service(roost, roost, port + 10) as asia:

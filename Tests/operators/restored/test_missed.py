@@ -23,7 +23,7 @@ def restore(service, name):
     service.wait_until_ready()
 
 
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 def test_a_missed_restore_marks_what_cannot_go_again_until_its_reader_is_back(service):
     ada, mira = sign_up(service, "ada"), Browser(service, "mira")
     mira.open()

@@ -18,7 +18,7 @@ def log_in(service, device):
     return terminal, terminal.see("/add-device (.*)")[1]
 
 
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 def test_each_device_is_told_and_none_shows_what_was_never_sent(own_network, roost, port):
     with Service(roost, roost, port) as europe, Service(roost, roost, port + 10) as asia:
         begin(europe)

@@ -277,7 +277,7 @@ class LostEnd(Story):
         node.start()
 
 
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 @pytest.mark.parametrize("kind", [Story, LostEnd], ids=["restore", "lost-end"])
 def test_devices_go_on_after_a_restore(own_network, roost, port, kind):
     with Service(roost, os.environ.get("TESTED_CLIENT", roost), port) as service:

@@ -74,7 +74,7 @@ def meet_mira(service):
     return ada, page, phone
 
 
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 @pytest.mark.parametrize("away, lost", [("terminal", "Lost"), ("page", "Lost"), ("terminal", EDIT), ("page", EDIT)])
 def test_a_device_is_told_of_a_message_that_only_the_other_one_has(service, away, lost):
     ada, page, phone = meet_mira(service)

@@ -2,8 +2,8 @@
 
 import hashlib
 import pathlib
-import shutil
 
+from harness import build
 from harness.waiting import PATIENCE
 from web.app import world
 
@@ -31,9 +31,7 @@ class Browser(world.Tab):
     """Begins on a page of the node that runs no script. A chat is a user's name or a group's id."""
 
     def __init__(self, stage: Stage, user: str) -> None:
-        chromium = stage.enter_context(world.playwright.sync_playwright()).chromium
-        browser = stage.enter_context(chromium.launch(
-            executable_path=shutil.which("chromium"), args=["--disable-gpu", "--no-proxy-server"]))
+        browser = stage.enter_context(world.launch_chromium(is_short=not build.IS_LONG))
         # A service worker would have the real clock. It stores nothing but a copy of the page.
         context = browser.new_context(
             **world.DESKTOP, reduced_motion="reduce", locale="en-GB", timezone_id="UTC", service_workers="block")
