@@ -13,16 +13,16 @@ from released.samples.terminal import Terminal
 pytestmark = pytest.mark.needs("chromium", "chromium-headless-shell")
 
 
-@pytest.fixture
-def people(service):
+def meet(service, has_page=True):
     login = "--register", "--password", PASSWORD, "--node", service.nodes[0].url
     ada, eve = Terminal(service, "ada", *login), Terminal(service, "eve", *login)
-    mira = Browser(service, "mira")
-    mira.open()
-    mira.sign_up()
+    mira = Browser(service, "mira") if has_page else None
+    if mira:
+        mira.open()
+        mira.sign_up()
     for terminal in ada, eve:
         terminal.see("connected to")
-    return service, ada, eve, mira
+    return ada, eve, mira
 
 
 def restore(service):
@@ -35,8 +35,8 @@ def log_in(service, name):
     return request("POST", f"{service.nodes[0].url}/v1/sessions", {"name": name, "password": PASSWORD}).json()["token"]
 
 
-def test_what_a_block_has_dropped_stays_dropped(people):
-    service, ada, eve, mira = people
+def test_what_a_block_has_dropped_stays_dropped(service):
+    ada, eve, mira = meet(service)
 
     def write(name, text):
         eve.write(name, text)
@@ -69,8 +69,8 @@ def test_what_a_block_has_dropped_stays_dropped(people):
 
 
 @pytest.mark.parametrize("block", ["lasts", "comes back", "ends before the receipt", "is before the backup"])
-def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_dropped_message(people, block):
-    service, ada, eve, mira = people
+def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_dropped_message(service, block):
+    ada, eve, mira = meet(service)
     home = "document.querySelector('.app').home"
     for author in eve, mira:
         author.write("ada", "Hello")
@@ -123,8 +123,8 @@ def test_an_author_who_blocks_the_reader_gets_no_tick_for_a_dropped_message(peop
 
 
 @pytest.mark.parametrize("has_page", [False, True])
-def test_a_device_that_has_missed_an_unblock_shows_the_gap(people, has_page):
-    service, ada, eve, mira = people
+def test_a_device_that_has_missed_an_unblock_shows_the_gap(service, has_page):
+    ada, eve, mira = meet(service, has_page)
     name = "mira" if has_page else "ada"
     laptop = Terminal(service, f"{name}-laptop", "--password", PASSWORD, "--node", service.nodes[0].url)
     code = laptop.see("/add-device (.*)")[1]

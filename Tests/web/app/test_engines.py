@@ -1,6 +1,7 @@
 """What must work in every engine. These scenarios run in Chromium and in WebKit: see plain.py for their means."""
 
 from . import photos, years
+from .accounts import Account
 from .world import same
 
 NODES = 3
@@ -96,7 +97,7 @@ def test_random_bytes_that_begin_with_zero_give_keys(world):
 
 
 def test_a_change_of_phones_and_a_recovery_keep_every_message_and_file(world):
-    old, jonas = world.person("mira"), world.person("jonas")
+    old, jonas = world.person("mira"), Account(world, "jonas")
     years.fill(old, [jonas.name], 600, 3, part=300)
     years.rest(old)
     history = years.summary(old)

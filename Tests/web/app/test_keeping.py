@@ -3,6 +3,7 @@
 import zipfile
 
 from . import years
+from .accounts import Account
 from .review import review
 from .world import Terminal, same, until
 from .years import act, make_code
@@ -145,7 +146,7 @@ def test_a_device_without_the_history_is_named_at_the_logout_and_gets_it_later(w
 
 
 def test_a_second_transfer_brings_freed_files_names_deleted_messages_and_can_be_stopped(world):
-    old, jonas = world.pair()
+    old, jonas = world.person("mira"), Account(world, "jonas")
     years.fill(old, [jonas.name], 10, 2)
     years.rest(old)
     new = years.link(old, world.visit(old.name))
@@ -193,7 +194,7 @@ def test_nobody_else_makes_a_device_load_a_file(world):
 
 
 def test_a_backup_takes_a_late_copy_and_keeps_a_last_one(world):
-    mira, jonas = world.pair()
+    mira, jonas = world.person("mira"), Account(world, "jonas")
     years.fill(mira, [jonas.name], 4, 2)
     years.rest(mira)
     history, files = years.summary(mira), act(mira, years.IDS)
@@ -309,7 +310,7 @@ def test_a_full_device_leads_to_the_storage_and_loses_nothing(world):
 
 def test_a_full_backup_is_told_before_at_the_logout_and_after_a_recovery(start_cluster, world_of):
     world = world_of(start_cluster(1, options=["--media-backup-mib", "2"], slots=8))
-    mira, jonas, ada = (world.person(name) for name in ("mira", "jonas", "ada"))
+    mira, jonas, ada = world.person("mira"), Account(world, "jonas"), Account(world, "ada")
     years.fill(mira, [jonas.name], 8, 4, 370_000)
     code = make_code(mira)
     act(mira, "await home.backups.save(); await home.notifier.turnOff()")
@@ -353,7 +354,7 @@ def test_a_file_without_room_does_not_keep_a_smaller_one_out_of_the_backup(start
 
 
 def test_a_backup_and_a_recovery_go_on_after_a_break_and_follow_changes(world):
-    mira, jonas = world.person("mira"), world.person("jonas")
+    mira, jonas = world.person("mira"), Account(world, "jonas")
     years.fill(mira, [jonas.name], 1600, 4, 10, part=300)
     uploads = []
     mira.context.route("**/v1/media", lambda route: (

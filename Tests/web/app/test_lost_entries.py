@@ -8,7 +8,7 @@ from .world import PASSWORD, until
 
 def test_a_lost_removal_returns_with_its_proof(start_cluster, world_of):
     world = world_of(start_cluster(1, slots=8))
-    first, _ = world.pair()
+    first = world.person("mira")
     second = link(world, first)
     first.page.close()
     point = OlderBackup(world.nodes)

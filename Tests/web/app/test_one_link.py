@@ -7,6 +7,7 @@ import pytest
 
 from harness import build, nodes
 
+from .accounts import Account
 from .review import review
 from .world import PASSWORD, PHONE, Terminal, World, same, until
 
@@ -215,8 +216,8 @@ def test_both_sides_are_told_where_a_link_gives_no_account(world):
 
 
 def test_groups_are_made_of_people_whom_one_knows(world):
-    anna, rosa = person(world, "ab1", "Anna Berg"), person(world, "r47", "Grandma Rosa")
-    ben, carl = person(world, "b2", "Ben Berg"), person(world, "c3", "Carl")
+    anna, rosa = person(world, "ab1", "Anna Berg"), Account(world, "r47", "Grandma Rosa")
+    ben, carl = person(world, "b2", "Ben Berg"), Account(world, "c3", "Carl")
     anna.make_group("Family", rosa, ben)
     ben.see(".row", "Family")
     review(ben, "new-group", showing("new-group", "fieldset li"))
@@ -238,7 +239,7 @@ def test_groups_are_made_of_people_whom_one_knows(world):
 
 
 def test_a_member_is_offered_for_a_mention_a_forward_and_beside_a_namesake(world):
-    anna, rosa, stranger = person(world, "ab1", "Anna"), person(world, "r47", "Grandma Rósa"), world.person("grand")
+    anna, rosa, stranger = person(world, "ab1", "Anna"), person(world, "r47", "Grandma Rósa"), Account(world, "grand")
     anna.make_group("Family", rosa)
     anna.see(".room .bar", "Grandma")
     anna.page.fill("#write", "@rosa")
@@ -327,7 +328,7 @@ def test_an_invitation_does_not_vouch_for_another_group_of_the_same_name(world):
 
 
 def test_a_failed_lookup_opens_nobodys_chat(world):
-    anna, joanna = person(world, "ab1", "Berg"), person(world, "j5", "Joanna +4915112345678")
+    anna, joanna = person(world, "ab1", "Berg"), Account(world, "j5", "Joanna +4915112345678")
     anna.make_group("Family", joanna)
     anna.go("new")
 
@@ -352,7 +353,7 @@ def test_a_failed_lookup_opens_nobodys_chat(world):
 
 
 def test_a_choice_of_nobody_is_refused(world):
-    anna, ben, carl = person(world, "anna", "Anna"), person(world, "ben", "Ben"), person(world, "carl", "Carl")
+    anna, ben, carl = person(world, "anna", "Anna"), Account(world, "ben", "Ben"), Account(world, "carl", "Carl")
     anna.make_group("Family", ben)
     anna.go("new-group")
     anna.page.fill("#group-name", "Club")

@@ -5,6 +5,7 @@ import json
 from harness.http_client import request
 from harness.operating import finish
 
+from .accounts import Account
 from .review import review
 from .test_recovery import HISTORY, NEW_PASSWORD, OTHER_CODE, act, link, make_code, recover, save, type_code
 from .world import PASSWORD, PHONE, nodes, same, until
@@ -253,7 +254,7 @@ def test_a_browser_hears_that_another_one_has_ended_the_code(world):
 
 
 def test_an_admin_withdraws_an_invitation(world):
-    mira, jonas = world.pair()
+    mira, jonas = world.person("mira"), Account(world, "jonas")
     jonas.api("PATCH", "me", {"privacy": {"groups": "nobody"}})
     group = mira.make_group("Hens", jonas)
     same(len(jonas.api("GET", "requests")["invitations"]), 1)
