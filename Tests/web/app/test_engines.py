@@ -1,5 +1,7 @@
 """What must work in every engine. These scenarios run in Chromium and in WebKit: see plain.py for their means."""
 
+from harness import build
+
 from . import photos, years
 from .accounts import Account
 from .world import same
@@ -98,15 +100,16 @@ def test_random_bytes_that_begin_with_zero_give_keys(world):
 
 def test_a_change_of_phones_and_a_recovery_keep_every_message_and_file(world):
     old, jonas = world.person("mira"), Account(world, "jonas")
-    years.fill(old, [jonas.name], 600, 3, part=300)
+    messages, files = (600, 3) if build.IS_LONG else (40, 2)
+    years.fill(old, [jonas.name], messages, files, part=300)
     years.rest(old)
     history = years.summary(old)
-    same(history[:2], [600, 3])
+    same(history[:2], [messages, files])
     years.expire(world, old)
 
     new = years.link(old, world.visit(old.name))
     new.see(".card", "All your chats have arrived")
-    old.see(".card", "Messages: 600. Files: 3.")
+    old.see(".card", f"Messages: {messages}. Files: {files}.")
     years.log_out(old, "has confirmed that it has them all")
     years.check_kept(new, history)
 
@@ -115,7 +118,7 @@ def test_a_change_of_phones_and_a_recovery_keep_every_message_and_file(world):
     new.page.goto("about:blank")
     third = world.visit(old.name).log_in()
     years.type_code_after_login(third, code)
-    third.see("dialog", "600 messages are back")
+    third.see("dialog", f"{messages} messages are back")
     third.see(".app")
     years.rest(third)
     years.check_kept(third, history)

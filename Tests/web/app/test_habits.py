@@ -4,6 +4,8 @@ import io
 import json
 import zipfile
 
+from harness import build
+
 from . import photos, years
 from .photos import Image
 from .review import review
@@ -582,11 +584,12 @@ def test_a_share_has_limits_and_waits_for_an_answer(world):
     long = "Egg " * 12_000 + "end"
     share_to(mira, text=long)
     mira.see(".targets")
-    mira.page.evaluate("""async () => {
-        const body = new FormData();
-        body.append("files", new File(Array(251).fill(new Blob([new Uint8Array(1e6)])), "large.mp4"));
-        await fetch("/share", { method: "POST", body });
-    }""")
+    if build.IS_LONG:
+        mira.page.evaluate("""async () => {
+            const body = new FormData();
+            body.append("files", new File(Array(251).fill(new Blob([new Uint8Array(1e6)])), "large.mp4"));
+            await fetch("/share", { method: "POST", body });
+        }""")
     for files, reason in ([], "Nothing has arrived"), ([PDF] * 101, "up to 100 files and 250 MB"):
         share_to(mira, files)
         mira.see("dialog", reason)

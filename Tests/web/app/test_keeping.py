@@ -2,6 +2,8 @@
 
 import zipfile
 
+from harness import build
+
 from . import years
 from .accounts import Account
 from .review import review
@@ -355,7 +357,9 @@ def test_a_file_without_room_does_not_keep_a_smaller_one_out_of_the_backup(start
 
 def test_a_backup_and_a_recovery_go_on_after_a_break_and_follow_changes(world):
     mira, jonas = world.person("mira"), Account(world, "jonas")
-    years.fill(mira, [jonas.name], 1600, 4, 10, part=300)
+    # The last part has 100.
+    messages = 1600 if build.IS_LONG else 1000
+    years.fill(mira, [jonas.name], messages, 4, 10, part=300)
     uploads = []
     mira.context.route("**/v1/media", lambda route: (
         uploads.append(route) or route.continue_() if len(uploads) < 2 else route.abort()))
@@ -398,7 +402,7 @@ def test_a_backup_and_a_recovery_go_on_after_a_break_and_follow_changes(world):
     new.page.on("request", lambda request: loads.append(request.url.rpartition("/")[2]))
     new.page.reload()
     years.type_code_after_login(new, code)
-    new.see("dialog", "1,599 messages are back")
+    new.see("dialog", f"{messages - 1:,} messages are back")
     same([part for part in parts if part["id"] in loads], [])
     new.see(".app")
     same(years.summary(new), history)
