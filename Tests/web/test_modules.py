@@ -17,7 +17,7 @@ def run(script, *arguments, **variables):
 
 @pytest.mark.needs("node-typescript")
 def test_modules_in_node():
-    run("run.js")
+    run("run.js", *([] if build.IS_LONG else ["--node-only"]))
 
 
 def test_devices_with_a_real_node(roost, port):
