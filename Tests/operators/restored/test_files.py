@@ -50,8 +50,9 @@ def test_a_message_with_one_tick_goes_again_with_its_file(service):
     assert Terminal(service, "ada").save("bob", "plan.bin") == digest
 
 
-@pytest.mark.parametrize("chat", ["person", "group"])
-@pytest.mark.parametrize("is_removed_first", [False, True])
+@pytest.mark.parametrize("is_removed_first, chat", [
+    (False, "person"), (True, "group"),
+    pytest.param(False, "group", marks=pytest.mark.long), pytest.param(True, "person", marks=pytest.mark.long)])
 def test_both_are_told_when_no_device_can_send_the_file(service, chat, is_removed_first):
     ada, bob, laptop = meet(service)
     keep_nothing(ada, bob)

@@ -75,7 +75,9 @@ def meet_mira(service):
 
 
 @pytest.mark.needs("chromium", "chromium-headless-shell")
-@pytest.mark.parametrize("away, lost", [("terminal", "Lost"), ("page", "Lost"), ("terminal", EDIT), ("page", EDIT)])
+@pytest.mark.parametrize("away, lost", [
+    ("terminal", "Lost"), ("page", EDIT),
+    pytest.param("page", "Lost", marks=pytest.mark.long), pytest.param("terminal", EDIT, marks=pytest.mark.long)])
 def test_a_device_is_told_of_a_message_that_only_the_other_one_has(service, away, lost):
     ada, page, phone = meet_mira(service)
     absent, present = (phone, page) if away == "terminal" else (page, phone)

@@ -1,5 +1,7 @@
 """What must work in every engine. These scenarios run in Chromium and in WebKit: see plain.py for their means."""
 
+import pytest
+
 from harness import build
 
 from . import photos, years
@@ -25,6 +27,7 @@ def see_photo(tab, whose):
         raise AssertionError(f"no photo on {whose}: {tab.page.evaluate(PHOTO_STATE)}") from error
 
 
+@pytest.mark.long
 def test_sign_up_and_reload(world):
     mira, jonas = world.person("mira"), world.person("jonas", node=-1)
     # The first message needs the device's own keys, which then come from the database.
@@ -53,6 +56,7 @@ def test_sign_up_and_reload(world):
     mira.until(f"{height} === {one_line}")
 
 
+@pytest.mark.long
 def test_a_photo_and_a_second_device(world):
     mira, jonas = world.pair()
     photo = photos.take(world.folder, "hen.jpg")

@@ -6,6 +6,8 @@ import shutil
 import subprocess
 import time
 
+import pytest
+
 from harness import build
 from harness.http_client import request
 from operators.test_identities import OlderBackup
@@ -226,6 +228,7 @@ def test_a_changed_and_an_older_backup_are_told(world):
     new.see(".log", "The backup is older than your last message")
 
 
+@pytest.mark.long
 def test_recovery_in_arabic_has_no_barriers(world):
     mira, jonas = world.pair()
     mira.tell(jonas, "First")
