@@ -1,6 +1,6 @@
 """People call each other in Chromium, directly and through a coturn that `roost setup` has configured.
 
-All runs in a network of its own, which leads nowhere.
+All runs in a network of its own, which leads nowhere. WebRTC needs real time, so the calls run alone.
 """
 
 import re
@@ -14,13 +14,14 @@ from . import playing
 from .devtools import phone_and_friend
 from .relay import ADDRESS, Relay
 from .review import review
+from .timers import holding
 from .world import Terminal, World, same, until
 
 pytestmark = pytest.mark.needs("root", "coturn", "iproute2")
 
-# Keeps the connections, the tracks and the long timers. Small pictures save CPU time.
-WATCH = """if (navigator.mediaDevices) {
-    Object.assign(window, { connections: [], tracks: [], timers: [] });
+# Keeps the connections and the tracks. Small pictures save CPU time.
+WATCH = holding("/calls/call.js", 1000) + """if (navigator.mediaDevices) {
+    Object.assign(window, { connections: [], tracks: [] });
     window.RTCPeerConnection = class extends RTCPeerConnection {
         constructor(settings) { super(settings); connections.push(this); }
     };
@@ -31,8 +32,6 @@ WATCH = """if (navigator.mediaDevices) {
         tracks.push(...stream.getTracks());
         return stream;
     };
-    const later = setTimeout;
-    window.setTimeout = (act, ms, ...rest) => (ms === 60000 && timers.push(act), later(act, ms, ...rest));
     addEventListener("click", ({ target }) => target.closest("#call-answer") && (window.answerMs = Date.now()), true);
     const notice = ({ target }) => target.matches(".call-far") && (window.frameMs = Date.now());
     document.addEventListener("loadeddata", notice, true);
@@ -97,7 +96,8 @@ def is_over(tab, line):
 
 
 def is_told(tab, words):
-    tab.see(".call", words)
+    tab.see("#call-close")
+    assert tab.find(".call", words).count(), f"not {words!r}, but {tab.see('.call').inner_text()!r}"
     tab.click("#call-close")
 
 
@@ -128,6 +128,7 @@ def test_setup_keeps_the_relay_and_hands_it_to_new_hosts(relay):
     second.stop()
 
 
+@pytest.mark.alone
 def test_contacts_talk_directly_through_the_restart_of_their_node(world, relay):
     relay.stop()
     mira, jonas = people(world, "mira", "jonas")
@@ -154,6 +155,7 @@ def test_contacts_talk_directly_through_the_restart_of_their_node(world, relay):
         tab.see(".event", re.compile(r"Video call, \d+:\d\d"))
 
 
+@pytest.mark.alone
 def test_a_call_ends_a_recording_and_keeps_it(world):
     mira, jonas = people(world, "mira", "jonas")
     jonas.make_group("Notes")
@@ -169,6 +171,7 @@ def test_a_call_ends_a_recording_and_keeps_it(world):
     jonas.see(".tray .sound")
 
 
+@pytest.mark.alone
 def test_strangers_use_only_the_relay_and_each_end_has_its_words(world, relay):
     mira, jonas, ada = people(world, "mira", "jonas", "ada")
     dial(ada, jonas)
@@ -183,7 +186,7 @@ def test_strangers_use_only_the_relay_and_each_end_has_its_words(world, relay):
     jonas.page.evaluate("window.refuses = true")
     jonas.click("#call-answer")
     jonas.see(".call", "cannot use the microphone")
-    ada.page.evaluate("timers.at(-1)()")
+    ada.page.evaluate("heldTimers.at(-1)()")
     is_told(ada, "Your call was not answered")
     is_over(jonas, "Missed voice call")
     same([tab.page.evaluate("connections.length") for tab in (ada, jonas)], [0, 0])
@@ -211,6 +214,7 @@ def test_strangers_use_only_the_relay_and_each_end_has_its_words(world, relay):
 
 
 @pytest.mark.long
+@pytest.mark.alone
 def test_all_devices_ring_and_one_gets_the_call(world):
     mira, jonas = people(world, "mira", "jonas")
     laptop = world.visit(jonas.name, script=WATCH).log_in()
@@ -228,6 +232,7 @@ def test_all_devices_ring_and_one_gets_the_call(world):
 
 
 @pytest.mark.long
+@pytest.mark.alone
 def test_two_calls_that_cross_become_one(world):
     mira, jonas = people(world, "mira", "jonas")
     for tab, other in (mira, jonas), (jonas, mira):
@@ -244,6 +249,7 @@ def test_two_calls_that_cross_become_one(world):
 
 
 @pytest.mark.long
+@pytest.mark.alone
 def test_a_call_comes_back_after_a_restart_of_the_relay(world, relay):
     mira, jonas = people(world, "mira", "jonas")
     dial(mira, jonas)
@@ -256,6 +262,9 @@ def test_a_call_comes_back_after_a_restart_of_the_relay(world, relay):
     mira.click("#call-end")
     relay.stop()
     is_over(jonas, "Voice call, ")
+    # A relay that is silent refuses nothing, so the time limit may have to end this call.
+    for tab in mira, jonas:
+        tab.page.evaluate("holdsTimers = false")
     dial(mira, jonas)
     jonas.click("#call-answer")
     for tab in mira, jonas:
@@ -263,6 +272,7 @@ def test_a_call_comes_back_after_a_restart_of_the_relay(world, relay):
 
 
 @pytest.mark.long
+@pytest.mark.alone
 def test_a_push_rings_and_the_terminal_shows_a_line(world):
     mira, jonas = phone_and_friend(world)
 
@@ -289,6 +299,7 @@ def test_a_push_rings_and_the_terminal_shows_a_line(world):
 
 
 @pytest.mark.long
+@pytest.mark.alone
 def test_the_screens_have_no_barriers_without_a_relay(world):
     tabs = people(world, "mira") + people(world, "layla", locale="ar")
     for tab in tabs:
@@ -316,6 +327,7 @@ def test_the_screens_have_no_barriers_without_a_relay(world):
 
 
 @pytest.mark.long
+@pytest.mark.alone
 def test_a_relay_behind_a_router_works_over_tcp(world, relay):
     relay.start(lambda text: f"{text}external-ip=198.51.100.77/{ADDRESS}\nno-udp\n")
     mira, jonas = people(world, "mira", "jonas")
