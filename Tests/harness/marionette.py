@@ -29,6 +29,7 @@ class Firefox:
             self.stream = connection.makefile("rwb")
         self.read()
         self.command("WebDriver:NewSession")
+        self.command("WebDriver:SetTimeouts", script=PATIENCE * 1000)
 
     def read(self):
         length = b""

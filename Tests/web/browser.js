@@ -41,7 +41,8 @@ await writeFile(join(profile, "user.js"), 'user_pref("browser.shell.checkDefault
 const browser = spawn(name, options, { stdio: "ignore", detached: true });
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => finish({ failed: 1, text: `${signal}\n` }));
 browser.on("error", (/** @type {Error} */ error) => finish({ failed: 1, text: `${name} does not start: ${error}\n` }));
-const timeout = setTimeout(() => finish({ failed: 1, text: "The browser has not answered in 10 minutes.\n" }), 600_000);
+const giveUp = () => finish({ failed: 1, text: "The browser has not answered in 25 minutes.\n" });
+const timeout = setTimeout(giveUp, 25 * 60_000);
 
 /** @param {{ failed: number, text: string }} result */
 async function finish({ failed, text }) {

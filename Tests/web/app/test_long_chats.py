@@ -30,6 +30,8 @@ def test_a_chat_opens_at_the_first_unread_message_and_at_any_result(world):
     bob.see("connected to")
     for number in range(1, COUNT + 1):
         bob.say(f"Egg {number}!")
+    for count in range(100, COUNT, 100):
+        mira.until(f"/Unread: (\\d+)/.exec(document.querySelector('.row.new')?.textContent)?.[1] >= {count}")
     mira.click(".row.new", f"Unread: {COUNT}")
     mira.see("#new", f"{COUNT} new")
     is_in_sight(mira, 1)
