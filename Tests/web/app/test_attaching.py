@@ -10,6 +10,7 @@ from . import films, photos, playing
 from .films import padded
 from .photos import Image
 from .review import review
+from .timers import holding
 from .world import HERE, PHONE, same, until
 
 SAMPLES = HERE / "samples"
@@ -240,6 +241,7 @@ def test_a_document_may_tell_a_place(world):
 
 def test_a_missing_codec_is_named_to_both(world):
     mira, jonas = world.pair(has_worker=True)
+    jonas.page.evaluate(holding("/files/video.js", 8000))
     mira.wait_for_worker()
     # It plays in parts.
     long = padded(world.folder, "hevc.mov", 5_000_000).rename(world.folder / "long.mov")

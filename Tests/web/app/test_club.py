@@ -3,6 +3,7 @@
 from . import years
 from .notifications import TAKE_TURNS, wait_until_shown
 from .review import review
+from .timers import holding
 from .world import Terminal, same, until
 from .years import act
 
@@ -108,6 +109,7 @@ def test_devices_share_the_settings_of_chats(world):
     tools.send("ServiceWorker.enable")
     worker = phone.context.service_workers[0]
     worker.evaluate(TAKE_TURNS)
+    worker.evaluate(holding("/worker/background.js", 20_000))
     away(phone)
     laptop.go("")
     switch(laptop, jonas.name, "Muted", ["isMuted"])

@@ -5,6 +5,7 @@ import random
 import string
 
 from .notifications import TAKE_TURNS, wait_until_shown
+from .timers import holding
 from .world import same, until
 from PIL import Image, ImageOps
 import zxingcpp
@@ -186,6 +187,7 @@ def test_push_with_all_tabs_closed(world):
     tools.send("ServiceWorker.enable")
     worker = mira.context.service_workers[0]
     worker.evaluate(TAKE_TURNS)
+    worker.evaluate(holding("/worker/background.js", 20_000))
 
     def shows(expected):
         wait_until_shown(worker.evaluate, expected, lambda shown: shown == expected)

@@ -6,6 +6,7 @@ import wave
 from . import films, photos, playing, years
 from .photos import Image
 from .review import review
+from .timers import holding
 from .world import HERE, PHONE, Terminal, same
 
 NODES = 3
@@ -144,6 +145,7 @@ def test_photos_are_scaled_or_converted(world):
 
 def test_an_album_and_the_gallery(world):
     mira, jonas = world.pair(**PHONE)
+    jonas.page.evaluate(holding("/files/video.js", 8000))
     mira.attach(world.photo())
     mira.tell(jonas, "From this morning")
     hens = [photos.take(world.folder, f"hen{number}.jpg") for number in range(4)]

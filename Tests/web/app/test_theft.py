@@ -8,6 +8,7 @@ from harness.operating import finish
 from .accounts import Account
 from .review import review
 from .test_recovery import HISTORY, NEW_PASSWORD, OTHER_CODE, act, link, make_code, recover, save, type_code
+from .timers import holding
 from .world import PASSWORD, PHONE, nodes, same, until
 
 # What is ended at one node must end at the thief's.
@@ -194,7 +195,8 @@ def test_the_guide_leads_on_after_a_password_without_the_code(world):
 
 
 def test_a_logged_out_browser_keeps_no_message_in_its_page(world):
-    mira, jonas = world.pair()
+    # The line for screen readers must still be there at the logout.
+    mira, jonas = world.pair(script=holding("/screens/chat/room.js", 20_000))
     other = link(world, mira)
     mira.see_no("dialog")
     mira.open_chat(jonas.name)
