@@ -206,7 +206,7 @@ def test_stars_pins_settings_and_deletions_survive_a_new_phone_and_a_recovery(wo
 
     new = years.link(old, world.visit(old.name))
     check(new, "Feed at six", "The code is 1471")
-    show_starred(new)
+    review(new, "starred", show_starred)
     new.find(".stars li", "Feed at six").get_by_role("button").click()
     new.press("Escape")
     check(old, "The code is 1471")

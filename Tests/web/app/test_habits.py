@@ -114,8 +114,7 @@ def test_several_messages_are_copied_forwarded_and_deleted(world):
     # A new tick draws its message and the tools again, which would swallow a click.
     mira.tick("Four", "Read")
 
-    mira.see(".msg", "Four")
-    select(mira, "Two", "One")
+    review(mira, "choosing", lambda tab: (tab.see(".msg", "Four"), select(tab, "Two", "One")))
     mira.see(".choosing", "3 selected")
     assert mira.find("#all-download").is_disabled()
     mira.push("Copy text")
@@ -355,8 +354,7 @@ def test_the_grid_has_the_photos_and_files_of_its_chat(world):
     jonas.say("")
     mira.see(".file")
 
-    open_grid(mira)
-    mira.see(".grid img")
+    review(mira, "grid", lambda tab: (open_grid(tab), tab.see(".grid img")))
     labels = mira.find(".grid .tile").evaluate_all("(tiles) => tiles.map(({ ariaLabel }) => ariaLabel)")
     same([label.split()[-1].strip("\u2068\u2069") for label in labels], ["hen.jpg", "eggs.jpg"])
     mira.click(".grid .tile")
@@ -555,8 +553,8 @@ def test_what_is_shared_to_roost_becomes_a_draft(world):
     mira.tell(jonas, "Hello")
     mira.wait_for_worker()
     hen = photos.take(world.folder, "hen.jpg")
-    share_to(mira, [hen], title="hen.jpg", text="<b>Wilma</b>", url="https://hens.example/")
-    mira.see(".targets")
+    review(mira, "share-to", lambda tab: (
+        share_to(tab, [hen], title="hen.jpg", text="<b>Wilma</b>", url="https://hens.example/"), tab.see(".targets")))
     mira.page.reload()
     mira.click(".targets .row", jonas.name)
     mira.push("Add to the draft")

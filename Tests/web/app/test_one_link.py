@@ -48,9 +48,11 @@ def invitations(tab):
     return tab.api("GET", "invitations")["invitations"]
 
 
-def showing(path, selector):
+def showing(path, selector, *buttons):
     def show(tab):
         tab.go(path)
+        for label in buttons:
+            tab.push(label)
         tab.see(selector)
     return show
 
@@ -218,17 +220,15 @@ def test_groups_are_made_of_people_whom_one_knows(world):
     ben, carl = person(world, "b2", "Ben Berg"), Account(world, "c3", "Carl")
     anna.make_group("Family", rosa, ben)
     ben.see(".row", "Family")
-    ben.go("new-group")
-    ben.see("fieldset li")
+    review(ben, "new-group", showing("new-group", "fieldset li"))
     ben.page.fill("#group-name", "Surprise")
     ben.page.fill("#people-filter", "rosa")
     ben.see_no("fieldset li", "Anna")
     ben.click("fieldset label", "Grandma Rosa")
     ben.push("Create")
     ben.see(".room h1", "Surprise")
-    ben.go(f"chat/{ben.page.url.rsplit('/', 1)[1]}/details")
-    ben.push("Add people")
-    ben.see("dialog li")
+    details = f"chat/{ben.page.url.rsplit('/', 1)[1]}/details"
+    review(ben, "add-people", showing(details, "dialog li", "Add people"))
     ben.see_no("dialog li", "Grandma Rosa")
     ben.page.fill("#people-filter", "berg anna")
     ben.see("dialog li", "Anna Berg")
@@ -287,12 +287,10 @@ def test_an_invitation_opens_the_chat_and_each_may_add_the_other(world):
 
 def test_ones_own_link_opens_a_chat(world):
     anna, ben = person(world, "anna", "Anna Berg"), person(world, "ben", "Ben")
-    anna.go("new")
-    anna.see(".list a.row")
+    review(anna, "new-chat", showing("new", ".list a.row"))
     anna.click("a", "My link")
     link = anna.see(".page .link").inner_text()
-    anna.go("settings/link")
-    anna.see(".qr")
+    review(anna, "own-link", showing("settings/link", ".qr"))
     ben.go("new")
     ben.page.fill(".find input", link)
     ben.press("Enter")
