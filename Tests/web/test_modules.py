@@ -17,7 +17,7 @@ def run(script, *arguments, **variables):
 
 @pytest.mark.needs("node-typescript")
 def test_modules_in_node():
-    run("run.js")
+    run("run.js", *([] if build.IS_LONG else ["--node-only"]))
 
 
 def test_devices_with_a_real_node(roost, port):
@@ -29,6 +29,6 @@ def test_client_as_it_is_served(roost, port):
     run("served.js", roost, ROOST_CLUSTER_PORT=str(port))
 
 
-@pytest.mark.needs("chromium")
+@pytest.mark.needs("chromium", "chromium-headless-shell")
 def test_modules_in_chromium(own_network):
-    run("browser.js", "chromium")
+    run("browser.js", "chromium" if build.IS_LONG else "chromium-headless-shell")

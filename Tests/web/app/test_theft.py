@@ -5,10 +5,14 @@ import json
 from harness.http_client import request
 from harness.operating import finish
 
+from .accounts import Account
 from .review import review
 from .test_recovery import HISTORY, NEW_PASSWORD, OTHER_CODE, act, link, make_code, recover, save, type_code
+from .timers import holding
 from .world import PASSWORD, PHONE, nodes, same, until
 
+# What is ended at one node must end at the thief's.
+NODES = 3
 THEFT = "Somebody else has my account"
 THIEFS = "stolen horse"
 
@@ -191,7 +195,8 @@ def test_the_guide_leads_on_after_a_password_without_the_code(world):
 
 
 def test_a_logged_out_browser_keeps_no_message_in_its_page(world):
-    mira, jonas = world.pair()
+    # The line for screen readers must still be there at the logout.
+    mira, jonas = world.pair(script=holding("/screens/chat/room.js", 20_000))
     other = link(world, mira)
     mira.see_no("dialog")
     mira.open_chat(jonas.name)
@@ -251,7 +256,7 @@ def test_a_browser_hears_that_another_one_has_ended_the_code(world):
 
 
 def test_an_admin_withdraws_an_invitation(world):
-    mira, jonas = world.pair()
+    mira, jonas = world.person("mira"), Account(world, "jonas")
     jonas.api("PATCH", "me", {"privacy": {"groups": "nobody"}})
     group = mira.make_group("Hens", jonas)
     same(len(jonas.api("GET", "requests")["invitations"]), 1)
