@@ -89,6 +89,7 @@ public actor RoostClient {
         }
         try step { step in
             if store.wasLost { try step.history.tell(.databaseLost) }
+            try LineIDs.renew(in: step.history)
             try step.history.removeExpired()
             try step.history.tidyReports()
             try DeletedReaders(step.history).doubtUnchecked()

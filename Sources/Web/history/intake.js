@@ -28,12 +28,17 @@ import { goneKey } from "./witness.js";
 
 export const batchSize = 500;
 
+/** @param {Omit<Entry, "key">} entry */
+const lineOf = ({ chat, author, atMs, text }) => `${chat} ${author} ${atMs} ${text}`;
+
 /** Adds the records of a backup or a transfer that the history lacks, in batches. After a break it goes on. */
 export class Intake {
     /** @type {Progress} */
     progress = { batches: 0, present: 0, added: 0, anchor: 0 };
     /** @type {Set<string>} Records without an id are told apart by their chat and time. */
     #times = new Set();
+    /** @type {Set<string>} Those of release 0.1 may be here under an id that `withTimedIds` has replaced. */
+    #lines = new Set();
     #database;
     #job;
 
@@ -48,9 +53,10 @@ export class Intake {
         const intake = new Intake(database, job);
         const stored = await database.read("payloads", (payloads) => result(payloads.get(["intake", job.name])));
         intake.progress = stored ?? intake.progress;
-        for await (const { chat, atMs, type, message, lifetimeS } of database.everyEntry()) {
-            const isNamed = type === "text" && message && !isOfUnencrypted(message) && !lifetimeS;
-            if (!isNamed) intake.#times.add(`${chat} ${atMs}`);
+        for await (const entry of database.everyEntry()) {
+            const { chat, atMs, type, message, lifetimeS } = entry;
+            if (type !== "text" || !message || lifetimeS) intake.#times.add(`${chat} ${atMs}`);
+            else if (isOfUnencrypted(message)) intake.#lines.add(lineOf(entry));
         }
         return intake;
     }
@@ -150,6 +156,7 @@ export class Intake {
         if (!undeletes && gone && (gone !== "here" || source === "transfer")) return false;
         if (!undeletes && await isErased(changes, entry)) return false;
         const isNamed = entry.message && (entry.type === "text" || entry.isByAdmin);
+        if (!same && isOfUnencrypted(entry.message) && this.#lines.has(lineOf(entry))) return false;
         if (!same) return isNamed || !this.#times.has(`${entry.chat} ${entry.atMs}`);
         const isBack = undeletes && same.type === "gone" && this.#isDoubtful(same);
         return entry.type === "text" && (isPlaceholder(same) || isBack);

@@ -16,8 +16,8 @@ import { isBarred, isOpenToMembers } from "./writers.js";
 /** How many changes wait for one message. */
 const earlyMax = 200;
 const earlyLifetimeS = 14 * 24 * 3600;
-/** For how many messages deletions wait longer. */
-const lastingMax = 2000;
+/** For how many messages deletions wait longer. Their ends are beyond `neverMs`, the oldest first. */
+const [lastingMax, neverMs] = [2000, 2 ** 52];
 /** The types that wait for a page, as chores. */
 const notes = ["transfer", "transfer report", "wanted files", "supplied files"];
 const notesMax = 1000;
@@ -92,10 +92,14 @@ export class Messages {
     async endEarly(key) {
         /** @type {Message[]} */
         const waited = (await result(this.#payloads.get(key)))?.changes ?? [];
-        const changes = waited.filter(({ content }) => content.type === "deletion");
-        const count = changes.length > 0 ? await result(this.#payloads.index("endsAtMs").count(Infinity)) : lastingMax;
-        if (count < lastingMax) this.#payloads.put({ changes, endsAtMs: Infinity }, key);
-        else this.#payloads.delete(key);
+        const changes = waited.filter(({ content }) => content.type === "deletion")
+            .filter((one, i, all) => all.findIndex(({ author }) => author === one.author) === i);
+        this.#payloads.delete(key);
+        if (changes.length === 0) return;
+        this.#payloads.put({ changes, endsAtMs: neverMs + changes[0].atMs }, key);
+        const [ends, lasting] = [this.#payloads.index("endsAtMs"), IDBKeyRange.bound(neverMs, 2 * neverMs)];
+        const oldest = await result(ends.count(lasting)) > lastingMax && await result(ends.getKey(lasting));
+        if (oldest) this.#payloads.delete(oldest);
     }
 
     /** @param {Message} message Whether it has no line, and a later one of its author has. The account had it then. */

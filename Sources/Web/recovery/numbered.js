@@ -11,13 +11,17 @@ const linesMax = 500;
 /** @type {Promise<string[]> | undefined} */
 let numbered;
 
-/** @param {number} index */
-const idOf = async (index) => toBase64(join(new Uint8Array(8), (await sha256(utf8(`line ${index}`))).slice(0, 8)));
+/** @param {string} name */
+const idOf = async (name) => toBase64(join(new Uint8Array(8), (await sha256(utf8(`line ${name}`))).slice(0, 8)));
 
-/** @param {Saved[]} records @returns {Promise<Saved[]>} Without such ids, they are told apart by chat and time. */
-export async function withoutNumberedIds(records) {
+/** @param {Saved[]} records @returns {Promise<Saved[]>} Such an id gets the time too. A deletion has none, and ends. */
+export async function withTimedIds(records) {
     if (!records.some(({ id }) => isOfUnencrypted(id))) return records;
-    numbered ??= Promise.all(Array.from({ length: linesMax }, (_, index) => idOf(index)));
-    const ids = new Set(await numbered);
-    return records.map((record) => (record.id && ids.has(record.id) ? { ...record, id: undefined } : record));
+    numbered ??= Promise.all(Array.from({ length: linesMax }, (_, index) => idOf(`${index}`)));
+    const ids = await numbered;
+    return Promise.all(records.map(async (record) => {
+        const index = ids.indexOf(record.id ?? "");
+        if (index < 0) return record;
+        return record.chat ? { ...record, id: await idOf(`${index} ${record.atMs}`) } : {};
+    }));
 }

@@ -11,7 +11,7 @@ import { uploadPlain } from "../files/upload.js";
 import { readRun } from "../history/sheets.js";
 import { savedOf } from "../history/transfer.js";
 import { Cutter, parse } from "./format.js";
-import { withoutNumberedIds } from "./numbered.js";
+import { withTimedIds } from "./numbered.js";
 import { checkPart } from "./shapes.js";
 
 // The parts in which the history goes to a backup or to another device, and comes back.
@@ -96,4 +96,4 @@ export async function loadChecked(api, name, open, keeps) {
  * @returns {Promise<import("./format.js").Saved[] | undefined>}
  */
 export const loadPart = (api, { id, key }, keeps) => loadChecked(api, id, async (bytes) =>
-    withoutNumberedIds(checkPart(parse(await unseal(fromBase64(key), bytes, new Uint8Array())))), keeps);
+    withTimedIds(checkPart(parse(await unseal(fromBase64(key), bytes, new Uint8Array())))), keeps);

@@ -82,8 +82,8 @@ struct TransferredRecordTests {
         #expect(try old.texts() == ["egg", "hen"])
     }
 
-    @Test(arguments: [false, true])
-    func `lines that release 0-7 has named by their index stay apart`(isBackup: Bool) throws {
+    @Test(arguments: [false, true], [false, true])
+    func `lines that an import has named by their index stay apart`(isBackup: Bool, hasOne: Bool) throws {
         let id: String = Data(MessageID(unencrypted: Array("line 0".utf8)).bytes).base64EncodedString()
         let backups: [Records] = try [("egg", 1), ("hen", 2)].map { text, time in
             let content: String = Data(try Content.text(text).json()).base64EncodedString()
@@ -93,13 +93,18 @@ struct TransferredRecordTests {
                 """#
             return try JSONDecoder().decode(Records.self, from: Data(json.utf8))
         }
+        try new.run { history in
+            if hasOne { try BackupRecords(history).restore(backups[0][0]) }
+            try LineIDs.renew(in: history)
+        }
         for _ in 0..<2 {
             if isBackup {
-                try new.run { try BackupFormat.merge(backups).forEach(BackupRecords($0).restore) }
+                try new.run { try BackupFormat.merge(backups.map(LineIDs.renew)).forEach(BackupRecords($0).restore) }
             } else {
                 for records in backups { #expect(try take(records) == [1, 0]) }
             }
             #expect(try new.texts() == ["egg", "hen"])
+            #expect(try new.run { try BackupRecords($0).gone() }.isEmpty)
         }
     }
 
@@ -110,17 +115,32 @@ struct TransferredRecordTests {
         let hash: MessageID = try old.receive(.text("spam"), in: TestHistory.group)
         let later: TestHistory = try TestHistory()
         try later.receive(.deletion(hash, author: named), from: sender, in: TestHistory.group)
-        let deletions: [UnmetDeletion]? = try later.run { history in
+        try later.run { history in
             for claim in try AdminDeletions(history).claims() {
                 try AdminDeletions(history).decide(claim, admins: ["carol"])
             }
-            return try UnmetDeletion.all(in: history)
         }
+        later.now += 60 * 86_400_000
+        try later.run { try $0.removeExpired() }
+        let deletions: [UnmetDeletion]? = try later.run(UnmetDeletion.all)
         let saved: Records = try records()
         try new.run { try UnmetDeletion.apply(deletions ?? [], to: saved).forEach(BackupRecords($0).restore) }
         #expect(try new.texts() == (counts ? [] : ["spam"]))
         try later.run { _ = try BackupRecords($0).takeOver(saved, undeleting: false) }
         #expect(try later.texts().contains("spam") == !counts)
+    }
+
+    @Test(arguments: [false, true])
+    func `a deletion of what was removed here counts, unless earlier versions are read`(isEarlier: Bool) throws {
+        let hash: MessageID = try old.receive(.text("regretted"))
+        try new.receive(.text("regretted"), hash: hash)
+        try new.run { try BackupRecords($0).noteLocalDeletion(of: 1) }
+        try new.receive(.erasure())
+        try new.receive(.deletion(hash))
+        #expect(try new.run(UnmetDeletion.all)?.count == 1)
+        let saved: Records = try records()
+        try new.run { _ = try BackupRecords($0).takeOver(saved, undeleting: isEarlier) }
+        #expect(try new.texts().last == (isEarlier ? "regretted" : "this message was deleted"))
     }
 
     @Test func `one that cannot be stored does not count`() throws {

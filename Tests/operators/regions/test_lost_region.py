@@ -367,6 +367,37 @@ class LostRegion(Globe):
             read(socket, "later")
         self.assertEqual(members(mover, group), ["ada", "mover"])
 
+    def test_neither_a_former_holder_nor_a_contact_with_one_comes_back_with_the_movers(self):
+        mover, _, _ = (person(self.europe, name) for name in ("mover", "sam", "carol"))
+        for name in "ada", "carol":
+            mover.request("PUT", f"/v1/contacts/{name}")
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        for name in "sam", "carol":
+            self.release(self.europe, name)
+            person(self.europe, name)
+        self.back_up()
+        for name in "mover", "sam":
+            self.operate(self.europe, "user", "move", name, "--region", "asia")
+        self.operate(self.europe, "backup", self.europe.folder / "now")
+        targets = [word for name in ("backups", "now") for word in ("--movers-from", self.europe.folder / name)]
+        self.assertIn("none of the backups has them: sam.", self.restore(self.asia, *targets))
+        self.assertIn("lost accounts: sam.", self.link(self.europe, self.asia, "asia"))
+        wait_until_linked([self.europe, self.asia])
+        contacts = str(mover.request("GET", "/v1/contacts"))
+        self.assertEqual(("'ada'" in contacts, "'carol'" in contacts), (True, False))
+
+    def test_a_search_for_movers_names_what_it_cannot_know(self):
+        person(self.europe, "mover")
+        backups = self.europe.folder / "backups"
+        self.operate(self.europe, "backup", backups)
+        self.back_up()
+        self.come_back()
+        self.move("asia")
+        self.operate(self.europe, "backup", backups)
+        self.assertIn("after an earlier restore, they are missing", self.restore(self.asia, "--movers-from", backups))
+        max(backups.rglob("*.pack")).unlink()
+        self.assertIn("is missing. Somebody who has moved may be", self.restore(self.asia, "--movers-from", backups))
+
     def test_the_former_homes_follower_has_the_last_state_of_who_has_moved(self):
         mover = person(self.europe, "mover")
         say(self.bob, "mover", "waiting")
@@ -383,11 +414,14 @@ class LostRegion(Globe):
             read(socket, "waiting")
 
     def test_a_sender_repeats_what_has_waited_for_a_mover_since_the_former_homes_backup(self):
-        with Chat(self.roost, self.folder, "mover", self.europe):
-            wait_for("its keys", lambda: isinstance(self.ada.request("GET", "/v1/users/mover/keys"), dict))
         with Chat(self.roost, self.folder, "amy", self.europe) as amy:
+            with Chat(self.roost, self.folder, "mover", self.europe) as mover:
+                wait_for("both have keys", lambda: all(
+                    isinstance(self.ada.request("GET", f"/v1/users/{name}/keys"), dict) for name in ("amy", "mover")))
+                amy.enter("/to mover", "first")
+                mover.prints("first")
             self.operate(self.europe, "backup", self.europe.folder / "backups")
-            amy.enter("/to mover", "in no backup")
+            amy.enter("in no backup")
             wait_for("its tick", lambda: re.search("✓ .*in no backup", amy.output.read_text()))
             self.back_up()
             self.move("asia")

@@ -7,10 +7,10 @@ from operators.damage.servers import eventually
 from operators.restoring.case import admin
 
 from .. import given_up
-from ..model import NAMES, password
+from ..model import GROUPS, NAMES, password
 from ..sites import knows
 from ..step import Declined, Step
-from .accounts import Disable
+from .accounts import Disable, Move
 from .operating import link, other_than
 
 
@@ -193,6 +193,39 @@ class RestoreUntil(Restore):
     def note(self, model):
         super().note(model)
         BackUp(self.region).note(model)
+
+
+class RestoreMover(Step):
+    """A person moves, and the new home loses its disks before it has saved that. The old home's backups help."""
+
+    name: str
+    needs = ("link_region",)
+
+    def move(self, model):
+        return Move(self.name, other_than(model.holder(self.name).home))
+
+    def allowed(self, model):
+        return model.exists(self.name) and self.move(model).allowed(model)
+
+    def subjects(self, model):
+        return {name for name in NAMES + GROUPS if model.chat(name)}
+
+    def perform(self, world):
+        require(world, "restore", "--movers-from")
+        move = self.move(world.model)
+        old = other_than(move.region)
+        for step in BackUp(move.region), BackUp(old), move:
+            step.perform(world)
+        world.sites[old].back_up()
+        BackUp(move.region).note(world.model)
+        Restore(move.region).perform(world, "--movers-from", world.sites[old].backups)
+        world.sites[move.region].back_up()
+
+    def note(self, model):
+        move = self.move(model)
+        for step in move, BackUp(other_than(move.region)), BackUp(move.region), Restore(move.region):
+            step.note(model)
+        BackUp(move.region).note(model)
 
 
 class BootOldNodes(Step):

@@ -14,7 +14,7 @@ import { Intake } from "../../../Sources/Web/history/intake.js";
 import { deleteAsAdmin } from "../../../Sources/Web/history/outgoing.js";
 import { choicesOf, savedOf, takeChoices } from "../../../Sources/Web/history/transfer.js";
 import { merge, mergeOldest } from "../../../Sources/Web/recovery/format.js";
-import { withoutNumberedIds } from "../../../Sources/Web/recovery/numbered.js";
+import { withTimedIds } from "../../../Sources/Web/recovery/numbered.js";
 import { checkHead } from "../../../Sources/Web/recovery/shapes.js";
 import { afterDeletions, unmetDeletions } from "../../../Sources/Web/recovery/unmet.js";
 import { settleClaims } from "../../../Sources/Web/session/claims.js";
@@ -393,7 +393,7 @@ if (globalThis.indexedDB) {
         const id = "AAAAAAAAAABQeVjUh4uSwA==";
         const [egg, hen] = (await onDevice((reader) => reader.take(text(10), text(11)).then(() => reader.saved())))
             .map((record) => ({ ...record, id }));
-        const backups = await Promise.all([[egg, { id }], [hen]].map(withoutNumberedIds));
+        const backups = await Promise.all([[egg, { id }], [hen]].map(withTimedIds));
         for (const before of [[], [egg]]) {
             await onDevice(async (reader) => {
                 await reader.restore(before, "backup");

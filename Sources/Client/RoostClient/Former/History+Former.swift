@@ -3,11 +3,6 @@ import GRDB
 import RoostCore
 import RoostEncryption
 
-extension FormerState {
-    /// Up to release 0.7, an import has named each line by its index alone. A state has at most 500.
-    static let numberedIDs: Set<Data> = Set((0..<500).map { MessageID(unencrypted: Array("line \($0)".utf8)).data })
-}
-
 /// Takes over the lines and the unsent messages of a ``FormerState``.
 extension History {
     private typealias Tracked = (stream: FormerState.Outbound, message: FormerState.Written)
@@ -88,8 +83,7 @@ extension History {
         // The file does not say which group had a name before it was renamed.
         let (conversation, text) = known.map { ($0, line.text) } ?? (author, "(in \(title)) \(line.text)")
         let time = History.milliseconds(line.time)
-        // Other devices of the account have lines at the same index.
-        let hash: Data = MessageID(unencrypted: Array("line \(index) \(time)".utf8)).data
+        let hash: Data = LineIDs.id(at: index, time: time)
         try addConversation(conversation)
         try run(
             """

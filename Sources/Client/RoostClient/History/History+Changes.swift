@@ -4,12 +4,10 @@ import RoostEncryption
 
 /// Edits, deletions and reactions. The nodes cannot see them, so only these rules protect a message.
 extension History {
-    /// How many deletions of one author may wait for their messages, and how many other changes.
+    /// How many changes of one author may wait for their messages.
     private static let earlyChangesMax = 200
     /// How long they wait: after 14 days the sender can no longer repair a message.
     private static let earlyChangeLifetime: Int64 = 14 * 24 * 3600 * 1000
-    /// The end of a deletion: a backup can bring its message at any time.
-    static let never: Int64 = .max
 
     func receive(change: Content, of target: MessageID, _ arrival: Arrival) throws {
         guard try hasRead(target), try change != .deletion(target) || !BackupRecords(self).mayBringBack(target) else {
@@ -72,17 +70,15 @@ extension History {
     func keep(_ change: Content, of target: MessageID, by author: String, in chat: String, at time: Int64) throws {
         // The text of an edit must not stay for long where messages disappear.
         let lifetime = Int64(try lifetime(in: chat)) * 1000
-        var end = now + min(History.earlyChangeLifetime, lifetime > 0 ? max(lifetime, 60_000) : .max)
-        if case .deletion = change { end = History.never }
+        let end = now + min(History.earlyChangeLifetime, lifetime > 0 ? max(lifetime, 60_000) : .max)
         try run(
             "INSERT INTO earlyChange VALUES (?, ?, ?, ?, ?, ?)",
             [target.data, chat, author, time, Data(try change.json()), end])
         try run(
             """
             DELETE FROM earlyChange WHERE rowid IN (
-                SELECT rowid FROM earlyChange WHERE author = ?1 AND (endsAt = ?2) = (?3 = ?2)
-                ORDER BY rowid DESC LIMIT -1 OFFSET ?4)
-            """, [author, History.never, end, History.earlyChangesMax])
+                SELECT rowid FROM earlyChange WHERE author = ? AND endsAt < ? ORDER BY rowid DESC LIMIT -1 OFFSET ?)
+            """, [author, UnmetDeletion.never, History.earlyChangesMax])
     }
 
     /// Returns whether the message has changed.

@@ -22,6 +22,7 @@ extension History {
         for (conversation, rows) in byConversation.sorted(by: { $0.key < $1.key }) {
             try remove(rows.map { $0[0] }, from: conversation)
         }
+        try UnmetDeletion.spare(in: self)
         try run("DELETE FROM earlyChange WHERE endsAt < ?", [now])
     }
 

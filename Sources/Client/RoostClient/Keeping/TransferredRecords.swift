@@ -32,7 +32,7 @@ package struct TransferredRecords {
     package func take(_ records: [BackupFormat.Record]) throws -> Count {
         var (count, erasures): (Count, [String: Int64]) = (Count(), [:])
         for chat in Set(records.compactMap(\.chat)) { erasures[chat] = try erasedUpTo(in: chat) }
-        for record in records {
+        for record in LineIDs.renew(records) {
             // A record that cannot be stored must not count, and must not keep a later copy out.
             guard let place = record.place, record.content.map({ Content(Array($0)).marks != nil }) != false
             else { continue }
@@ -47,7 +47,7 @@ package struct TransferredRecords {
     /// The line of an admin's deletion takes no message that is here: a stolen device could send it.
     private func take(_ record: BackupFormat.Record, _ chat: String, _ author: String) throws -> Bool {
         guard record.deleted == nil || Address(chat)?.isGroup == true else { return false }
-        let hash: MessageID? = MessageID(column: record.name ?? record.deleted)
+        let hash: MessageID? = MessageID(column: record.id ?? record.deleted)
         guard let hash, try history.hasRead(hash) else {
             var read: BackupFormat.Record = record
             read.unread = nil

@@ -25,9 +25,6 @@ package enum BackupFormat {
         var origin: Place?
         var received: Place?
 
-        /// The id, if it names the same message on all devices.
-        var name: Data? { id.flatMap { FormerState.numberedIDs.contains($0) ? nil : $0 } }
-
         /// `nil` if no history can take it.
         var place: (chat: String, author: String, time: Int64)? {
             guard let chat, Address(chat) != nil, let author, let atMs, (0..<1 << 53).contains(atMs) else { return nil }
@@ -143,7 +140,7 @@ package enum BackupFormat {
         var (merged, places, writers) = ([Record](), [Data: Int](), [Data: Int]())
         for (number, backup) in backups.enumerated() {
             for record in backup where record.had.map(ids.contains) != true {
-                guard let id = record.name else {
+                guard let id = record.id else {
                     // One backup can have several lines of the same time.
                     let name: Data =
                         record.had ?? record.deleted ?? Data("\(record.chat ?? "") \(record.atMs ?? 0)".utf8)
@@ -169,7 +166,7 @@ package enum BackupFormat {
         var seen: Set<Data> = []
         return backups.map { records in
             records.filter { record in
-                record.chat != nil && record.deleted == nil && record.name.map { seen.insert($0).inserted } != false
+                record.chat != nil && record.deleted == nil && record.id.map { seen.insert($0).inserted } != false
             }
         }
     }

@@ -121,7 +121,7 @@ package struct BackupRecords {
 
     /// A thief can erase a conversation and delete own messages. The line of another author's deletion stays.
     private func forgetDeletion(of hash: Data) throws {
-        try history.run("DELETE FROM earlyChange WHERE target = ? AND author = ?", [hash, history.user])
+        try history.run("DELETE FROM earlyChange WHERE target = ?", [hash])
         let sql: String = "SELECT 1 FROM message WHERE hash = ? AND (author <> ? OR body IS NOT ? OR note = ?)"
         let deleted: Data = try History.json(Message.Body.deleted)
         let values: StatementArguments = [hash, history.user, deleted, Message.Note.deletedByAdmin.rawValue]
@@ -135,7 +135,7 @@ package struct BackupRecords {
                 id: id, chat: record.chat, author: record.author, atMs: record.atMs, event: record.event)
             return try restore(line)
         }
-        if let id = record.name ?? (record.chat == nil ? record.had : nil) {
+        if let id = record.id ?? (record.chat == nil ? record.had : nil) {
             let lacked: Int = try history.run("DELETE FROM setting WHERE name = 'had ' || hex(?)", [record.id])
             let added: Int = try history.run("INSERT OR IGNORE INTO payload (hash) VALUES (?)", [id])
             guard lacked + added > 0 else { return }
@@ -158,10 +158,9 @@ package struct BackupRecords {
             SELECT 1 FROM message WHERE conversation = ? AND author = ? AND time = ? AND note IS ?
             AND (lifetime > 0 OR body = ? OR hash = ? OR text = ?)
             """
-        // Release 0.7 has noted no payload for the lines that it has taken over from release 0.1.
-        if MessageID(column: record.id)?.isOfUnencrypted != false {
-            let text: Data? = if case .text(let words) = entry.body, record.id == nil { Data(words.utf8) } else { nil }
-            let same: StatementArguments = [try History.json(entry.body), record.id ?? record.had, text]
+        if record.id == nil {
+            let text: Data? = if case .text(let words) = entry.body { Data(words.utf8) } else { nil }
+            let same: StatementArguments = [try History.json(entry.body), record.had, text]
             guard try history.rows(twin, place + same).isEmpty else { return }
         }
         let isOwn: Bool = author == history.user && entry.body != .unknown

@@ -119,7 +119,7 @@ struct OpenedBackups {
         for part in head.parts where !readsAllVersions || !readParts.contains(part.id) {
             let records: [BackupFormat.Record]? = try await OpenedBackups.load(part.id, by: client, open: part.open)
             if records != nil { readParts.insert(part.id) }
-            if let records { backup.records += records } else { isDamaged = true }
+            if let records { backup.records += LineIDs.renew(records) } else { isDamaged = true }
         }
         backups.append(backup)
     }

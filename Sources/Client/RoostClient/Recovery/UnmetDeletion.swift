@@ -4,7 +4,8 @@ import RoostEncryption
 
 /// A deletion for everyone whose message a device lacks. The backup of a lost device may still have it.
 package struct UnmetDeletion: Codable, Equatable, Sendable {
-    private static let savedMax: Int = 2000
+    static let never: Int64 = .max
+    private static let countMax: Int = 2000
 
     let id: Data
     let chat: String
@@ -12,13 +13,30 @@ package struct UnmetDeletion: Codable, Equatable, Sendable {
     let author: String
     let atMs: Int64
 
-    /// `nil` for none.
+    /// The latest ones; `nil` for none.
     package static func all(in history: History) throws -> [UnmetDeletion]? {
-        let sql: String = """
-            SELECT target, conversation, author, time FROM earlyChange WHERE endsAt = ? ORDER BY rowid DESC LIMIT ?
+        let rows: [Row] = try history.rows("SELECT * FROM earlyChange ORDER BY time DESC, rowid").filter(isDeletion)
+        guard !rows.isEmpty else { return nil }
+        return rows.prefix(countMax).map {
+            UnmetDeletion(id: $0["target"], chat: $0["conversation"], author: $0["author"], atMs: $0["time"])
+        }
+    }
+
+    /// Keeps the latest of those that have waited for their message in vain. Call it before the other changes end.
+    static func spare(in history: History) throws {
+        let sql: String = "SELECT rowid, content FROM earlyChange WHERE endsAt < ?"
+        let ended: [Int64] = try history.rows(sql, [history.now]).filter(isDeletion).map { $0[0] }
+        guard !ended.isEmpty else { return }
+        for id in ended { try history.run("UPDATE earlyChange SET endsAt = ? WHERE rowid = ?", [never, id]) }
+        try history.run(
             """
-        let rows: [Row] = try history.rows(sql, [History.never, savedMax])
-        return rows.isEmpty ? nil : rows.map { UnmetDeletion(id: $0[0], chat: $0[1], author: $0[2], atMs: $0[3]) }
+            DELETE FROM earlyChange
+            WHERE rowid IN (SELECT rowid FROM earlyChange WHERE endsAt = ? ORDER BY time DESC LIMIT -1 OFFSET ?)
+            """, [never, countMax])
+    }
+
+    private static func isDeletion(_ row: Row) -> Bool {
+        if case .deletion = Content(Array(row["content"] as Data)) { true } else { false }
     }
 
     /// Leaves only the id of each message that one of them deletes.

@@ -4,56 +4,104 @@ import RoostNode
 /// Takes the users whom a region's backup lacks from the backups of the regions that they have left.
 /// Call `note` for each of those, then `compare`, then `search` for each.
 public struct Movers: Sendable {
+    private typealias Take = (_ name: String, _ saved: [UInt8]?, _ changed: [UInt8]) throws -> Void
+
     private let index: BackupIndex
     private var moves: MissedMoves
+    private var knownClusters: Set<ClusterID>
     /// When the oldest backup began that has given an account. Senders must repeat their messages from then on.
     private(set) var oldestAt: WallTime = .highest
+    /// Those that were found, each with the time of the saved account.
+    public private(set) var found: [String: WallTime] = [:]
+    /// Why it may have missed somebody, or a later state.
+    public private(set) var doubts: Set<String> = []
+    /// Whether `note` was given a target of the region that is restored.
+    public private(set) var hasReadOwnRegion: Bool = false
 
     /// `index` is the backup that is restored.
-    public init(into index: BackupIndex) { (self.index, moves) = (index, MissedMoves(into: index.facts.cluster)) }
+    public init(into index: BackupIndex, of archive: BackupArchive) async throws {
+        (self.index, knownClusters) = (index, try await Movers.clusters(in: archive))
+        moves = MissedMoves(into: knownClusters)
+    }
 
     /// Those whom no backup has.
-    public var missing: [String] { moves.names.subtracting(accounts.keys).sorted() }
+    public var missing: [String] { moves.names.subtracting(found.keys).sorted() }
+
+    /// Whether somebody has left for a cluster of which no target has a backup.
+    public var hasUnknownTarget: Bool { !moves.targets.isSubset(of: knownClusters) }
 
     var accounts: [String: [UInt8]] { moves.accounts }
 
     /// Finds who has left another region. Returns the time up to which its target knows that.
-    public mutating func note(in archive: BackupArchive, _ saved: ChangeArchive) async throws -> WallTime {
-        let latest: BackupIndex = try await archive.chosen(nil)
-        let replay: ChangeReplay = try await ChangeReplay(saved, after: latest, in: archive)
-        try await Movers.read(latest, replay, in: archive, names: nil) { _, bytes in try moves.note(abroad: bytes) }
-        return replay.savedAt ?? latest.time
+    public mutating func note(in archive: BackupArchive, _ saved: ChangeArchive) async throws -> WallTime? {
+        knownClusters.formUnion(try await Movers.clusters(in: archive))
+        for number in archive.numbers {
+            do {
+                let (latest, replay): (BackupIndex, ChangeReplay) = try await open(number, in: archive, saved)
+                try await Movers.read(latest, replay, in: archive, names: nil) { _, _, bytes in
+                    try moves.note(abroad: bytes)
+                }
+                if latest.facts.origin == index.facts.origin { hasReadOwnRegion = true }
+                return replay.savedAt ?? latest.time
+            } catch let file as UnusableFile {
+                doubts.insert("\(file)")
+            }
+        }
+        return nil
     }
 
     /// Leaves out those whom the restore has anyway.
     public mutating func compare(with archive: BackupArchive, _ replay: ChangeReplay?) async throws {
-        try await Movers.read(index, replay, in: archive, names: moves.names) { _, bytes in
+        try await Movers.read(index, replay, in: archive, names: moves.names) { _, _, bytes in
             try moves.note(atHome: bytes)
         }
     }
 
-    /// Returns the users that it has found, each with the time of the saved account.
-    public mutating func search(in archive: BackupArchive, _ saved: ChangeArchive) async throws -> [String: WallTime] {
-        var times: [String: WallTime] = [:]
-        for number in archive.numbers {
-            let open: Set<String> = moves.names.subtracting(times.keys)
-            guard !open.isEmpty else { break }
-            let former: BackupIndex = try await archive.chosen(number)
-            let replay: ChangeReplay = try await ChangeReplay(saved, after: former, in: archive)
-            try await Movers.read(former, replay, in: archive, names: open) { name, bytes in
-                guard try moves.take(former: bytes) else { return }
-                (times[name], oldestAt) = (replay.savedAt ?? former.time, min(oldestAt, former.time))
+    /// Takes each account from the last backup that has it.
+    public mutating func search(in archive: BackupArchive, _ saved: ChangeArchive) async throws {
+        var wanted: Set<String> = moves.names
+        for number in archive.numbers where !wanted.isEmpty {
+            do {
+                let (former, replay): (BackupIndex, ChangeReplay) = try await open(number, in: archive, saved)
+                var skipped: Set<String> = wanted.intersection(former.notes?.lacks.accounts ?? [])
+                let names: Set<String> = wanted.subtracting(skipped)
+                let lacksNames: Bool = former.notes?.lacks.hasUnknown == true
+                try await Movers.read(former, replay, in: archive, names: names) { name, base, bytes in
+                    if try base.map({ try MissedMoves.isFragment(bytes, of: $0) }) ?? lacksNames {
+                        skipped.insert(name)
+                    } else if try moves.take(former: bytes, savedAt: former.time) {
+                        (found[name], oldestAt) = (replay.savedAt ?? former.time, min(oldestAt, former.time))
+                        wanted.remove(name)
+                    }
+                }
+                // All have moved after this time. Release 0.7 does not note whether a name had another holder before.
+                if former.time <= index.time { wanted.formIntersection(skipped) }
+            } catch let file as UnusableFile {
+                doubts.insert("\(file)")
             }
-            // All have moved after this time. In earlier backups, the name may have another holder.
-            if former.time <= index.time { break }
         }
-        return times
     }
 
-    /// Gives `take` the accounts with their changes.
+    private mutating func open(_ number: Int, in archive: BackupArchive, _ saved: ChangeArchive) async throws
+        -> (BackupIndex, ChangeReplay)
+    {
+        let backup: BackupIndex = try await archive.chosen(number)
+        let replay: ChangeReplay = try await ChangeReplay(saved, after: backup, in: archive)
+        if let fault = replay.fault { doubts.insert("\(fault)") }
+        if backup.notes?.lacksData == true { doubts.insert("Backup \(number) in \(archive.target) lacks data.") }
+        return (backup, replay)
+    }
+
+    private static func clusters(in archive: BackupArchive) async throws -> Set<ClusterID> {
+        var ids: Set<ClusterID> = []
+        for number in archive.numbers {
+            if let backup = try await archive.indexIfUsable(number) { ids.insert(backup.facts.cluster) }
+        }
+        return ids
+    }
+
     private static func read(
-        _ index: BackupIndex, _ replay: ChangeReplay?, in archive: BackupArchive, names: Set<String>?,
-        _ take: (String, [UInt8]) throws -> Void
+        _ index: BackupIndex, _ replay: ChangeReplay?, in archive: BackupArchive, names: Set<String>?, _ take: Take
     ) async throws {
         var changes: RegisterChanges = replay?.changes ?? RegisterChanges()
         for pack in index.packs {
@@ -61,11 +109,11 @@ public struct Movers: Sendable {
                 names?.contains($0) ?? true
             }
             for (entry, bytes) in accounts {
-                try take(entry.key.name, try changes.apply(to: bytes, of: entry.key.name) ?? bytes)
+                try take(entry.key.name, bytes, try changes.apply(to: bytes, of: entry.key.name) ?? bytes)
             }
         }
         for name in changes.names where names?.contains(name) ?? true {
-            if let bytes = try changes.apply(to: nil, of: name) { try take(name, bytes) }
+            if let bytes = try changes.apply(to: nil, of: name) { try take(name, nil, bytes) }
         }
     }
 }

@@ -30,6 +30,7 @@ struct BackupReport: Encodable {
     var changesUntil: String?
     var isClosed: Bool?
     var movers: [String]?
+    var missingMovers: [String]?
     /// These only after a run.
     var pruned: PruneReport?
     var recheckedBytes: Int?

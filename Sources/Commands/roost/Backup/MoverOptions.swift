@@ -5,47 +5,59 @@ import RoostCore
 /// Where the restore of a region finds the people who have moved into it since its backup.
 struct MoverOptions: ParsableArguments {
     static let advice: String = """
-        People who have moved here since the backup are lost with the link. To keep them, back up the other regions, \
-        and restore again on empty nodes with --movers-from TARGET for each.
+        People who have moved here since the backup are lost with the link. To keep them, restore again on empty \
+        nodes, with --movers-from for each other region. See roost restore --help.
         """
     private static let shownMax: Int = 20
 
     @Option(
         help: ArgumentHelp(
             "The target of another region, with the same --key. Adds those who have moved from there since the backup. "
-                + "Repeat it for each region.", valueName: "target"))
+                + "Without a follower there, first back that region up into a new folder, and name both.",
+            valueName: "target"))
     var moversFrom: [String] = []
 
-    /// Returns them with their names, or `nil` without the option.
+    /// `nil` without the option.
     func movers(
         into index: BackupIndex, of archive: BackupArchive, _ replay: ChangeReplay?, options: TargetOptions,
         display: BackupDisplay
-    ) async throws -> (all: Movers, names: [String])? {
+    ) async throws -> Movers? {
         guard !moversFrom.isEmpty else { return nil }
-        var (movers, times): (Movers, [String: WallTime]) = (Movers(into: index), [:])
+        var movers: Movers = try await Movers(into: index, of: archive)
         try await open(with: options, display) { target, other, saved in
-            guard try await other.chosen(nil).facts.origin != index.facts.origin else {
+            guard !other.numbers.isEmpty else { throw BackupError.noBackup(target: target, number: nil) }
+            guard let time = try await movers.note(in: other, saved) else {
+                throw Refused("\(target) has no usable backup. \(movers.doubts.sorted().joined(separator: " "))")
+            }
+            guard !movers.hasReadOwnRegion else {
                 throw Refused("\(target) has backups of this region. --movers-from needs the target of another one.")
             }
-            let time: WallTime = try await movers.note(in: other, saved)
             display.say("\(target) knows the moves up to \(time.utcText).")
         }
         try await movers.compare(with: archive, replay)
-        try await open(with: options, display) { _, other, saved in
-            times.merge(try await movers.search(in: other, saved)) { $1 }
-        }
-        let names: [String] = times.keys.sorted()
-        if let oldest = times.values.min() {
-            display.warn(
-                "These have moved here since the backup: \(Self.list(names)). Their accounts are as of "
-                    + "\(oldest.utcText), or as they left: repeat later deletions and suspensions.")
-        } else if movers.missing.isEmpty {
-            display.say("The backup lacks nobody who had moved here by then.")
+        try await open(with: options, display) { _, other, saved in try await movers.search(in: other, saved) }
+        let warnings: [String] = Self.warnings(about: movers)
+        for warning in warnings { display.warn(warning) }
+        if warnings.isEmpty { display.say("The backup lacks nobody who had moved here from there by then.") }
+        return movers
+    }
+
+    private static func warnings(about movers: Movers) -> [String] {
+        var lines: [String] = movers.doubts.sorted().map { "\($0) Somebody who has moved may be missing or outdated." }
+        if let oldest = movers.found.values.min() {
+            lines.append(
+                "These have moved here since the backup: \(list(movers.found.keys.sorted())). Their accounts are as "
+                    + "of \(oldest.utcText), or as they left: repeat later deletions and suspensions.")
         }
         if !movers.missing.isEmpty {
-            display.warn("These have moved here, and none of the backups has them: \(Self.list(movers.missing)).")
+            lines.append("These have moved here, and none of the backups has them: \(list(movers.missing)).")
         }
-        return (movers, names)
+        if movers.hasUnknownTarget {
+            lines.append(
+                "Some have moved to a cluster of which none of these targets has a backup. If that was this region "
+                    + "after an earlier restore, they are missing.")
+        }
+        return lines
     }
 
     private func open(

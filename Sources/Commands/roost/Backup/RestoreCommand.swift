@@ -77,7 +77,7 @@ struct RestoreCommand: AsyncParsableCommand {
             try doubt?.raise(on: opened.display, isChosen: number != nil)
             let replay: ChangeReplay? = try await replaying.changes(
                 after: index, in: archive, saved, on: opened.display, isPartial: partial)
-            let movers: (all: Movers, names: [String])? = try await moving.movers(
+            let movers: Movers? = try await moving.movers(
                 into: index, of: archive, replay, options: options, display: opened.display)
             let leftBehind: String? = await RestoreDoubt.leftBehind(by: index, in: archive)
             if let leftBehind { opened.display.warn(leftBehind) }
@@ -101,7 +101,7 @@ struct RestoreCommand: AsyncParsableCommand {
                     accounts: ClusterAccounts(admin: admin), files: ClusterFiles(admin: admin), observer: opened.display
                 )
                 (run.isPartial, run.replay, run.leavesDataBehind) = (partial, replay, leftBehind != nil)
-                run.movers = movers?.all
+                run.movers = movers
                 run.stamp = former.map { ($0, ClusterHistory(admin: admin, target: options.fullName)) }
                 outcome = try await run.run(index)
                 if !closed, index.facts.clusterVersion >= EpochRecord.regionsVersion {
@@ -130,7 +130,8 @@ struct RestoreCommand: AsyncParsableCommand {
             if let loss { opened.display.warn(loss) }
             (restored.lastWholeNumber, restored.otherNumbers) = (doubt?.whole?.number, choice?.otherNumbers)
             (restored.changesUntil, restored.isClosed) = (replay?.savedAt?.utcText, closed ? true : nil)
-            (restored.movers, restored.warnings) = (movers?.names, opened.display.warnings)
+            (restored.movers, restored.missingMovers) = (movers?.found.keys.sorted(), movers?.missing)
+            restored.warnings = opened.display.warnings
             try opened.display.result(restored, text: RestoreCommand.text(of: restored, lacking: gaps))
             if let region { opened.display.warn(RestoreCommand.linkAdvice(for: region)) }
             if region != nil, movers == nil { opened.display.say(MoverOptions.advice) }

@@ -6,49 +6,85 @@ import RoostRegisters
 /// The users who have moved into a region too late for its backup. It is given encoded ``SavedAccount``s in three
 /// passes: the latest of the other regions, those of this region, and earlier ones of the other regions.
 public struct MissedMoves: Sendable {
-    private let region: ClusterID
-    /// The mark that this region would have.
-    private var moves: [String: HomeMark] = [:]
+    /// The clusters that this region has been.
+    private let ids: Set<ClusterID>
+    /// The latest in any other region, by user.
+    private var marks: [String: HomeMark] = [:]
+    /// By ``ReleaseMark/note(of:)``.
+    private var releases: [Address: WallTime] = [:]
     private var found: [String: (version: UInt64, bytes: [UInt8])] = [:]
 
-    /// `region` is the cluster that has made the backup.
-    public init(into region: ClusterID) { self.region = region }
+    /// Begins the search for a region, which has another id after each restore.
+    public init(into ids: Set<ClusterID>) { self.ids = ids }
 
     /// The users.
-    public var names: Set<String> { Set(moves.keys) }
+    public var names: Set<String> { Set(marks.keys.filter { move(of: $0) != nil }) }
+
+    /// The regions for which users have left.
+    public var targets: Set<ClusterID> { Set(marks.values.filter(Self.hasLeft).map(\.region)) }
 
     /// The encoded accounts that were found, each at home in this region.
     public var accounts: [String: [UInt8]] { found.mapValues(\.bytes) }
 
-    /// Notes the user if it has left for this region.
+    /// Notes a move or the release of a name.
     public mutating func note(abroad bytes: [UInt8]) throws(ByteReaderError) {
         let account: SavedAccount = try SavedAccount(decoding: bytes)
-        guard account.whole.kind == .user, let mark = account.homeMark, mark.region == region,
-            mark.stage == .released || mark.stage == .gone, moves[account.whole.text]?.version ?? 0 < mark.version
-        else { return }
-        moves[account.whole.text] = mark.at(.here)
+        guard account.whole.kind == .user else {
+            let key: Address = account.whole.part(.releaseNote)
+            guard let release = ReleaseMark(stored: account.register(key).value) else { return }
+            return releases[key] = max(releases[key] ?? 0, release.time)
+        }
+        guard let mark = account.homeMark, marks[account.whole.text]?.precedes(mark) ?? true else { return }
+        marks[account.whole.text] = mark
     }
 
     /// Forgets the user if this region's backup has the account, or knows what has become of it.
     public mutating func note(atHome bytes: [UInt8]) throws(ByteReaderError) {
         let account: SavedAccount = try SavedAccount(decoding: bytes)
-        guard let move = moves[account.whole.text] else { return }
+        guard let move = move(of: account.whole.text) else { return }
         let mark: HomeMark? = account.homeMark
         let isServed: Bool = !account.register(account.whole).value.isEmpty && mark?.stage ?? .here == .here
-        if isServed || mark?.precedes(move) == false { moves[account.whole.text] = nil }
+        if isServed || mark?.precedes(move) == false { marks[account.whole.text] = nil }
     }
 
-    /// Takes the account of a former home, unless a later home has given it. Returns whether it was one.
-    public mutating func take(former bytes: [UInt8]) throws(ByteReaderError) -> Bool {
+    /// Whether a backup has read a user after the departure. The changes of the last seconds then make only a fragment.
+    public static func isFragment(_ changed: [UInt8], of saved: [UInt8]) throws(ByteReaderError) -> Bool {
+        let mark: HomeMark? = try SavedAccount(decoding: saved).homeMark
+        return try mark?.stage == .gone && mark == SavedAccount(decoding: changed).homeMark
+    }
+
+    /// Takes the account from a former home's backup of `time`, unless a later home has given it, or its name was
+    /// released since. Returns whether it has taken it.
+    public mutating func take(former bytes: [UInt8], savedAt time: WallTime) throws(ByteReaderError) -> Bool {
         let account: SavedAccount = try SavedAccount(decoding: bytes)
         let (whole, version): (Address, UInt64) = (account.whole, account.homeMark?.version ?? 0)
-        guard let move = moves[whole.text], version <= move.version, account.homeMark?.stage != .arriving,
-            !account.register(whole).value.isEmpty, found[whole.text].map({ $0.version < version }) ?? true
+        guard let name = whole.user, let move = move(of: whole.text), account.homeMark?.stage != .arriving,
+            !account.register(whole).value.isEmpty, found[whole.text].map({ $0.version < version }) ?? true,
+            ReleaseMark(stored: account.register(whole.part(.released)).value)?.time ?? 0 >= releasedAt(name)
         else { return false }
-        let ballot: Ballot = max(account.register(whole.part(.home)).promised, account.register(whole).promised)
-        let mark: RegisterState = RegisterState(promised: ballot, accepted: ballot, value: move.encode())
-        let record: ReplicaRecord = .register(key: whole.part(.home), mark.decided(above: ballot, by: 1))
-        found[whole.text] = (version, try SavedAccount.adding([record], to: bytes, of: whole))
+        var records: [ReplicaRecord] = [Self.setting(.home, to: move.encode(), in: account)]
+        if case let stored = account.register(whole.part(.people)).value, !stored.isEmpty {
+            var people: People = try People(decoding: stored)
+            for other in people.named where releasedAt(other) > time { people.forget(other) }
+            records.append(Self.setting(.people, to: people.encode(), in: account))
+        }
+        found[whole.text] = (version, try SavedAccount.adding(records, to: bytes, of: whole))
         return true
+    }
+
+    /// The mark that this region would have.
+    private func move(of name: String) -> HomeMark? {
+        marks[name].flatMap { Self.hasLeft($0) && ids.contains($0.region) ? $0.at(.here) : nil }
+    }
+
+    private func releasedAt(_ name: UserName) -> WallTime { releases[ReleaseMark.note(of: name)] ?? 0 }
+
+    private static func hasLeft(_ mark: HomeMark) -> Bool { mark.stage == .released || mark.stage == .gone }
+
+    private static func setting(_ kind: StoredKind, to value: [UInt8], in account: SavedAccount) -> ReplicaRecord {
+        let key: Address = account.whole.part(kind)
+        let ballot: Ballot = max(account.register(key).promised, account.register(account.whole).promised)
+        let state: RegisterState = RegisterState(promised: ballot, accepted: ballot, value: value)
+        return .register(key: key, state.decided(above: ballot, by: 1))
     }
 }

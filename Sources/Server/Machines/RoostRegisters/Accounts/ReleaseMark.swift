@@ -11,6 +11,11 @@ public struct ReleaseMark: Equatable, Sendable {
         self.time = time
     }
 
+    /// Where each region keeps the last release of a name that its groups and contacts know.
+    package static func note(of name: UserName) -> Address {
+        HomeChange.claim(of: Address(name)).whole.part(.releaseNote)
+    }
+
     /// The mark of the next release. It covers all that this one has dated, also if the clock is behind.
     public func next(at now: WallTime) -> ReleaseMark { ReleaseMark(time: max(now, nextSecond + .milliseconds(1))) }
 

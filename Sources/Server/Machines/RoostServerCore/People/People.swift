@@ -91,6 +91,9 @@ public struct People: Equatable, Sendable {
         set(names, on: list)
     }
 
+    /// Those whom ``forget(_:)`` concerns.
+    package var named: [UserName] { contacts + (accepted.entries + declined.entries).map(\.name) }
+
     /// Makes a user a stranger again. A block stays in effect.
     public mutating func forget(_ name: UserName) {
         remove(name, from: .contacts)

@@ -88,8 +88,3 @@ package struct FormerHolders: Sendable {
         return time ?? 0 > max(backupAt, noted ?? 0)
     }
 }
-
-extension People {
-    /// Those whose names' next holders must be strangers.
-    var named: [UserName] { contacts + (accepted.entries + declined.entries).map(\.name) }
-}

@@ -77,11 +77,6 @@ package struct NameRelease: Sendable {
     }
 }
 
-extension ReleaseMark {
-    /// Where each region keeps the last release of a name that its groups and contacts know.
-    static func note(of name: UserName) -> Address { HomeChange.claim(of: Address(name)).whole.part(.releaseNote) }
-}
-
 extension RegisterService {
     /// The time of a release mark; `nil` if there is none.
     package func releaseTime(at mark: Address) async throws(Denial) -> WallTime? {
