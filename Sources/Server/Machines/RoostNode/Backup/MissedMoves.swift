@@ -2,6 +2,7 @@ import RoostConsensus
 import RoostCore
 import RoostMessages
 import RoostRegisters
+import RoostServerCore
 
 /// The users who have moved into a region too late for its backup. It is given encoded ``SavedAccount``s in three
 /// passes: the latest of the other regions, those of this region, and earlier ones of the other regions.
@@ -49,8 +50,8 @@ public struct MissedMoves: Sendable {
 
     /// Whether a backup has read a user after the departure. The changes of the last seconds then make only a fragment.
     public static func isFragment(_ changed: [UInt8], of saved: [UInt8]) throws(ByteReaderError) -> Bool {
-        let mark: HomeMark? = try SavedAccount(decoding: saved).homeMark
-        return try mark?.stage == .gone && mark == SavedAccount(decoding: changed).homeMark
+        guard let mark = try SavedAccount(decoding: saved).homeMark, mark.stage == .gone else { return false }
+        return try SavedAccount(decoding: changed).homeMark == mark
     }
 
     /// Takes the account from a former home's backup of `time`, unless a later home has given it, or its name was
