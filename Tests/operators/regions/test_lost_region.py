@@ -423,10 +423,13 @@ class LostRegion(Globe):
             self.operate(self.europe, "backup", self.europe.folder / "backups")
             amy.enter("in no backup")
             wait_for("its tick", lambda: re.search("✓ .*in no backup", amy.output.read_text()))
+            sent_at = time.time() * 1000
             self.back_up()
             self.move("asia")
             self.operate(self.europe, "backup", self.europe.folder / "backups")
             self.restore_with_movers()
+            # Senders also repeat the minute before that time, so the message alone would not show it.
+            self.assertLess(admin(self.asia, "overview")["backup"]["atMs"], sent_at)
             with Chat(self.roost, self.folder, "mover", self.asia, registers=False) as mover:
                 mover.prints("in no backup")
 
