@@ -1,9 +1,13 @@
 """Messages that have come with a transfer or a backup, and their files."""
 
+import hashlib
+
 import pytest
 
 from harness.waiting import wait_for
 from terminal.test_kept_files import Family, execute, find, leave, number_of
+
+LINE = hashlib.sha256(b"line 0").hexdigest()[:16]
 
 
 @pytest.fixture
@@ -49,7 +53,27 @@ def test_a_failed_download_gives_no_hope_if_nobody_is_asked(family):
     assert "Other devices" not in find(alice, "plan was not saved: (the servers no longer have .*)\n")
 
 
-@pytest.mark.parametrize("name", ["zeroblob(length(hash))", "NULL"], ids=["swift", "browser"])
+def test_a_deletion_counts_in_a_recovery_although_its_device_never_had_the_message(family):
+    bob = family.join("bob")
+    alice = family.join("alice", "/to bob", "Kept", "Regretted")
+    bob.prints("Regretted")
+    leave(bob)
+    code = family.run("bob", "recovery", "new").splitlines()[0]
+    bob = family.chat("bob", registers=False)
+    second = family.link("bob-second", bob)
+    leave(bob)
+    alice.enter("Welcome")
+    second.prints("Welcome")
+    alice.enter(f"/delete #{find(alice, '#([0-9]+) .*Regretted')}", "Later")
+    second.prints("Later")
+    leave(second)
+    family.run("bob-second", "recovery", "save")
+    family.run("bob-new", "recovery", "use", typed=code)
+    texts = {text for [text] in execute(family, "bob-new", "SELECT text FROM message")}
+    assert {b"Kept", b"Later", b"Regretted"} - texts == {b"Regretted"}
+
+
+@pytest.mark.parametrize("name", [f"x'{'00' * 8}{LINE}'", "NULL"], ids=["swift", "browser"])
 def test_a_line_of_the_first_release_comes_back_once(family, name):
     old = family.join("alice", "/to alice", "Early")
     old.prints("✓")

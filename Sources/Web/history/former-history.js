@@ -1,4 +1,5 @@
 import { batchSize, Intake } from "./intake.js";
+import { withTimedIds } from "./numbered.js";
 import { collect } from "./transaction.js";
 import { choicesOf, savedOf, takeChoices } from "./transfer.js";
 
@@ -38,7 +39,7 @@ export async function readFormerHistory(database, name, file, report) {
     const { messages, ...choices } = JSON.parse(await file.text());
     const intake = await Intake.open(database, { name, source: "transfer" });
     for (let at = intake.progress.batches * batchSize; at < messages.length; at += batchSize) {
-        report(await intake.add(messages.slice(at, at + batchSize)));
+        report(await intake.add(await withTimedIds(messages.slice(at, at + batchSize))));
     }
     report(await intake.end((...within) => takeChoices(...within, choices)));
 }

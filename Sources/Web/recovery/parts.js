@@ -8,10 +8,10 @@ import { keepFile, keptFile } from "../files/file-cache.js";
 import { kindOf } from "../files/kinds.js";
 import { patiently } from "../files/patience.js";
 import { uploadPlain } from "../files/upload.js";
+import { withTimedIds } from "../history/numbered.js";
 import { readRun } from "../history/sheets.js";
 import { savedOf } from "../history/transfer.js";
 import { Cutter, parse } from "./format.js";
-import { withTimedIds } from "./numbered.js";
 import { checkPart } from "./shapes.js";
 
 // The parts in which the history goes to a backup or to another device, and comes back.

@@ -130,17 +130,36 @@ struct TransferredRecordTests {
         #expect(try later.texts().contains("spam") == !counts)
     }
 
-    @Test(arguments: [false, true])
-    func `a deletion of what was removed here counts, unless earlier versions are read`(isEarlier: Bool) throws {
-        let hash: MessageID = try old.receive(.text("regretted"))
-        try new.receive(.text("regretted"), hash: hash)
+    @Test(arguments: [("alice", false, false), ("alice", true, true), ("bob", true, false)])
+    func `a deletion of what was removed here counts, unless a thief can have sent it`(
+        author: String, isEarlier: Bool, isBack: Bool
+    ) throws {
+        let hash: MessageID = try old.receive(.text("regretted"), from: author)
+        try new.receive(.text("regretted"), from: author, hash: hash)
         try new.run { try BackupRecords($0).noteLocalDeletion(of: 1) }
-        try new.receive(.erasure())
-        try new.receive(.deletion(hash))
+        for content in [Content.erasure(), .deletion(hash), .erasure()] { try new.receive(content, from: author) }
         #expect(try new.run(UnmetDeletion.all)?.count == 1)
         let saved: Records = try records()
         try new.run { _ = try BackupRecords($0).takeOver(saved, undeleting: isEarlier) }
-        #expect(try new.texts().last == (isEarlier ? "regretted" : "this message was deleted"))
+        #expect(try new.texts().last == (isBack ? "regretted" : "this message was deleted"))
+    }
+
+    @Test func `a message that is here is deleted, also if its line was once removed`() throws {
+        let hash: MessageID = try new.receive(.text("regretted"))
+        try new.run { try BackupRecords($0).noteLocalDeletion(of: 1) }
+        try new.receive(.deletion(hash))
+        #expect(try new.texts() == ["this message was deleted"])
+    }
+
+    @Test func `the latest 2,000 deletions without a message stay, also of one author`() throws {
+        try new.run { history in
+            for minute in 0..<UInt64(2300) {
+                try history.receive(.deletion(.random()), hash: .random(), new.arrival(minute: minute))
+            }
+        }
+        new.now += 60 * 86_400_000
+        try new.run { try $0.removeExpired() }
+        #expect(try new.run(UnmetDeletion.all)?.count == 2000)
     }
 
     @Test func `one that cannot be stored does not count`() throws {

@@ -380,11 +380,21 @@ class LostRegion(Globe):
             self.operate(self.europe, "user", "move", name, "--region", "asia")
         self.operate(self.europe, "backup", self.europe.folder / "now")
         targets = [word for name in ("backups", "now") for word in ("--movers-from", self.europe.folder / name)]
-        self.assertIn("none of the backups has them: sam.", self.restore(self.asia, *targets))
+        self.assertIn("cannot be brought back: sam.", self.restore(self.asia, *targets))
         self.assertIn("lost accounts: sam.", self.link(self.europe, self.asia, "asia"))
         wait_until_linked([self.europe, self.asia])
         contacts = str(mover.request("GET", "/v1/contacts"))
         self.assertEqual(("'ada'" in contacts, "'carol'" in contacts), (True, False))
+
+    def test_a_mover_does_not_take_the_place_of_a_former_holder_in_the_backup(self):
+        self.back_up()
+        self.release(self.asia, "bob")
+        person(self.europe, "bob")
+        backups = self.europe.folder / "backups"
+        self.operate(self.europe, "backup", backups)
+        self.operate(self.europe, "user", "move", "bob", "--region", "asia")
+        self.operate(self.europe, "backup", backups)
+        self.assertIn("cannot be brought back: bob.", self.restore(self.asia, "--movers-from", backups))
 
     def test_a_search_for_movers_names_what_it_cannot_know(self):
         person(self.europe, "mover")

@@ -116,7 +116,7 @@ class DeleteForAll(Step):
         device = world.device(group.admin.name)
         if not (line := device.line(text)):
             raise Declined
-        readers = world.connected()
+        readers = [each for each in world.connected() if each.line(text)]
         command(device, f"/delete-for-all #{line.number}", answer="(?s:This deletes(?!.*(?:retry|try again)))")
         for reader in readers:
             if world.model.is_member(reader.user, self.group):

@@ -74,11 +74,10 @@ extension History {
         try run(
             "INSERT INTO earlyChange VALUES (?, ?, ?, ?, ?, ?)",
             [target.data, chat, author, time, Data(try change.json()), end])
-        try run(
+        let oldest: String = """
+            rowid IN (SELECT rowid FROM earlyChange WHERE author = ? ORDER BY rowid DESC LIMIT -1 OFFSET ?)
             """
-            DELETE FROM earlyChange WHERE rowid IN (
-                SELECT rowid FROM earlyChange WHERE author = ? AND endsAt < ? ORDER BY rowid DESC LIMIT -1 OFFSET ?)
-            """, [author, UnmetDeletion.never, History.earlyChangesMax])
+        try UnmetDeletion.endChanges(where: oldest, [author, History.earlyChangesMax], in: self)
     }
 
     /// Returns whether the message has changed.

@@ -22,8 +22,7 @@ extension History {
         for (conversation, rows) in byConversation.sorted(by: { $0.key < $1.key }) {
             try remove(rows.map { $0[0] }, from: conversation)
         }
-        try UnmetDeletion.spare(in: self)
-        try run("DELETE FROM earlyChange WHERE endsAt < ?", [now])
+        try UnmetDeletion.endChanges(where: "endsAt < ?", [now], in: self)
     }
 
     /// Messages that were sent after the erasure, or have yet to be sent, stay.
@@ -31,7 +30,7 @@ extension History {
         let sql = "SELECT id FROM message WHERE conversation = ? AND time <= ? AND status IS NOT 0"
         try releaseFiles(of: try numbers(sql, [conversation, time]))
         try remove(try numbers(sql, [conversation, time]), from: conversation)
-        try run("DELETE FROM earlyChange WHERE conversation = ? AND time <= ?", [conversation, time])
+        try UnmetDeletion.endChanges(where: "conversation = ? AND time <= ?", [conversation, time], in: self)
         try run("DELETE FROM vanished WHERE conversation = ? AND time <= ?", [conversation, time])
     }
 

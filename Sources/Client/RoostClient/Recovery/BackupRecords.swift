@@ -98,7 +98,10 @@ package struct BackupRecords {
     }
 
     func mayBringBack(_ hash: MessageID) throws -> Bool {
-        try !history.rows("SELECT 1 FROM setting WHERE name = 'had ' || hex(?)", [hash.data]).isEmpty
+        let sql: String = """
+            SELECT 1 FROM setting WHERE name = 'had ' || hex(?1) AND NOT EXISTS (SELECT 1 FROM message WHERE hash = ?1)
+            """
+        return try !history.rows(sql, [hash.data]).isEmpty
     }
 
     private func note(had hash: Data) throws {
@@ -121,7 +124,7 @@ package struct BackupRecords {
 
     /// A thief can erase a conversation and delete own messages. The line of another author's deletion stays.
     private func forgetDeletion(of hash: Data) throws {
-        try history.run("DELETE FROM earlyChange WHERE target = ?", [hash])
+        try UnmetDeletion.forgetDoubtful(of: hash, in: history)
         let sql: String = "SELECT 1 FROM message WHERE hash = ? AND (author <> ? OR body IS NOT ? OR note = ?)"
         let deleted: Data = try History.json(Message.Body.deleted)
         let values: StatementArguments = [hash, history.user, deleted, Message.Note.deletedByAdmin.rawValue]

@@ -4,7 +4,7 @@ import RoostEncryption
 
 /// A deletion for everyone whose message a device lacks. The backup of a lost device may still have it.
 package struct UnmetDeletion: Codable, Equatable, Sendable {
-    static let never: Int64 = .max
+    private static let never: Int64 = .max
     private static let countMax: Int = 2000
 
     let id: Data
@@ -22,17 +22,30 @@ package struct UnmetDeletion: Codable, Equatable, Sendable {
         }
     }
 
-    /// Keeps the latest of those that have waited for their message in vain. Call it before the other changes end.
-    static func spare(in history: History) throws {
-        let sql: String = "SELECT rowid, content FROM earlyChange WHERE endsAt < ?"
-        let ended: [Int64] = try history.rows(sql, [history.now]).filter(isDeletion).map { $0[0] }
-        guard !ended.isEmpty else { return }
-        for id in ended { try history.run("UPDATE earlyChange SET endsAt = ? WHERE rowid = ?", [never, id]) }
+    /// Ends the early changes that meet an SQL condition. The latest deletions among them stay for good.
+    static func endChanges(where condition: String, _ values: StatementArguments, in history: History) throws {
+        let sql: String = "SELECT rowid, content FROM earlyChange WHERE endsAt < \(never) AND \(condition)"
+        let rows: [Row] = try history.rows(sql, values)
+        for row in rows {
+            let change: String =
+                isDeletion(row) ? "UPDATE earlyChange SET endsAt = \(never)" : "DELETE FROM earlyChange"
+            try history.run("\(change) WHERE rowid = ?", [row[0] as Int64])
+        }
+        guard !rows.isEmpty else { return }
         try history.run(
             """
             DELETE FROM earlyChange
             WHERE rowid IN (SELECT rowid FROM earlyChange WHERE endsAt = ? ORDER BY time DESC LIMIT -1 OFFSET ?)
             """, [never, countMax])
+    }
+
+    /// Drops the changes that the thief of an own device can have sent: this account's, and those of any admin.
+    static func forgetDoubtful(of hash: Data, in history: History) throws {
+        for row in try history.rows("SELECT rowid, author, content FROM earlyChange WHERE target = ?", [hash]) {
+            let isByAdmin: Bool = if case .deletion(_, .some) = Content(Array(row[2] as Data)) { true } else { false }
+            guard isByAdmin || row[1] as String == history.user else { continue }
+            try history.run("DELETE FROM earlyChange WHERE rowid = ?", [row[0] as Int64])
+        }
     }
 
     private static func isDeletion(_ row: Row) -> Bool {

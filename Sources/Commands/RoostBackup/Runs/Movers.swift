@@ -9,10 +9,8 @@ public struct Movers: Sendable {
     private let index: BackupIndex
     private var moves: MissedMoves
     private var knownClusters: Set<ClusterID>
-    /// When the oldest backup began that has given an account. Senders must repeat their messages from then on.
-    private(set) var oldestAt: WallTime = .highest
-    /// Those that were found, each with the time of the saved account.
-    public private(set) var found: [String: WallTime] = [:]
+    /// Those that were found, each with the time of the backup and that of its last changes.
+    public private(set) var found: [String: (backupAt: WallTime, savedAt: WallTime)] = [:]
     /// Why it may have missed somebody, or a later state.
     public private(set) var doubts: Set<String> = []
     /// Whether `note` was given a target of the region that is restored.
@@ -29,6 +27,9 @@ public struct Movers: Sendable {
 
     /// Whether somebody has left for a cluster of which no target has a backup.
     public var hasUnknownTarget: Bool { !moves.targets.isSubset(of: knownClusters) }
+
+    /// Senders must repeat their messages from this time on.
+    var oldestAt: WallTime? { found.values.map(\.backupAt).min() }
 
     var accounts: [String: [UInt8]] { moves.accounts }
 
@@ -66,11 +67,12 @@ public struct Movers: Sendable {
                 var skipped: Set<String> = wanted.intersection(former.notes?.lacks.accounts ?? [])
                 let names: Set<String> = wanted.subtracting(skipped)
                 let lacksNames: Bool = former.notes?.lacks.hasUnknown == true
+                let end: WallTime = replay.savedAt ?? former.time
                 try await Movers.read(former, replay, in: archive, names: names) { name, base, bytes in
                     if try base.map({ try MissedMoves.isFragment(bytes, of: $0) }) ?? lacksNames {
                         skipped.insert(name)
-                    } else if try moves.take(former: bytes, savedAt: former.time) {
-                        (found[name], oldestAt) = (replay.savedAt ?? former.time, min(oldestAt, former.time))
+                    } else if try moves.take(former: bytes, from: former.time, upTo: end) {
+                        found[name] = (former.time, end)
                         wanted.remove(name)
                     }
                 }

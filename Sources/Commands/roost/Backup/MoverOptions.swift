@@ -4,10 +4,6 @@ import RoostCore
 
 /// Where the restore of a region finds the people who have moved into it since its backup.
 struct MoverOptions: ParsableArguments {
-    static let advice: String = """
-        People who have moved here since the backup are lost with the link. To keep them, restore again on empty \
-        nodes, with --movers-from for each other region. See roost restore --help.
-        """
     private static let shownMax: Int = 20
 
     @Option(
@@ -44,13 +40,13 @@ struct MoverOptions: ParsableArguments {
 
     private static func warnings(about movers: Movers) -> [String] {
         var lines: [String] = movers.doubts.sorted().map { "\($0) Somebody who has moved may be missing or outdated." }
-        if let oldest = movers.found.values.min() {
+        if let oldest = movers.found.values.map(\.savedAt).min() {
             lines.append(
                 "These have moved here since the backup: \(list(movers.found.keys.sorted())). Their accounts are as "
                     + "of \(oldest.utcText), or as they left: repeat later deletions and suspensions.")
         }
         if !movers.missing.isEmpty {
-            lines.append("These have moved here, and none of the backups has them: \(list(movers.missing)).")
+            lines.append("These have moved here, and cannot be brought back: \(list(movers.missing)).")
         }
         if movers.hasUnknownTarget {
             lines.append(

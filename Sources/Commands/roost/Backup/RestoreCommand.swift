@@ -134,7 +134,6 @@ struct RestoreCommand: AsyncParsableCommand {
             restored.warnings = opened.display.warnings
             try opened.display.result(restored, text: RestoreCommand.text(of: restored, lacking: gaps))
             if let region { opened.display.warn(RestoreCommand.linkAdvice(for: region)) }
-            if region != nil, movers == nil { opened.display.say(MoverOptions.advice) }
             let hadLoss: Bool = index.notes?.setback != nil || !gaps.isEmpty
             opened.display.say(
                 RestoreCommand.losses(since: report.shownTime, changesUntil: restored.changesUntil, hadLoss: hadLoss))
@@ -172,6 +171,8 @@ struct RestoreCommand: AsyncParsableCommand {
         """
         It serves nobody until it is linked again. Run in another region: roost region link HOST:PORT --name \(region). \
         To serve without the other regions, repeat \(command) with --alone.
+        Before the link: who has moved here too late for the backup and its changes needs a restore with \
+        --movers-from, on empty nodes. See roost restore --help.
         """
     }
 

@@ -13,7 +13,9 @@ public struct MissedMoves: Sendable {
     private var marks: [String: HomeMark] = [:]
     /// By ``ReleaseMark/note(of:)``.
     private var releases: [Address: WallTime] = [:]
-    private var found: [String: (version: UInt64, bytes: [UInt8])] = [:]
+    private var found: [String: (version: UInt64, savedAt: WallTime, bytes: [UInt8])] = [:]
+    /// This region's backup has a former holder, whose seats and contacts the user would inherit.
+    private var namesakes: Set<String> = []
 
     /// Begins the search for a region, which has another id after each restore.
     public init(into ids: Set<ClusterID>) { self.ids = ids }
@@ -45,7 +47,11 @@ public struct MissedMoves: Sendable {
         guard let move = move(of: account.whole.text) else { return }
         let mark: HomeMark? = account.homeMark
         let isServed: Bool = !account.register(account.whole).value.isEmpty && mark?.stage ?? .here == .here
-        if isServed || mark?.precedes(move) == false { marks[account.whole.text] = nil }
+        if mark?.precedes(move) == false || isServed && !isReleased(account) {
+            marks[account.whole.text] = nil
+        } else if isServed {
+            namesakes.insert(account.whole.text)
+        }
     }
 
     /// Whether a backup has read a user after the departure. The changes of the last seconds then make only a fragment.
@@ -54,14 +60,16 @@ public struct MissedMoves: Sendable {
         return try SavedAccount(decoding: changed).homeMark == mark
     }
 
-    /// Takes the account from a former home's backup of `time`, unless a later home has given it, or its name was
-    /// released since. Returns whether it has taken it.
-    public mutating func take(former bytes: [UInt8], savedAt time: WallTime) throws(ByteReaderError) -> Bool {
+    /// Takes the account from a former home's backup of `time` with its changes up to `end`, unless it has a later
+    /// one, or the name was released since. Returns whether it has taken it.
+    public mutating func take(former bytes: [UInt8], from time: WallTime, upTo end: WallTime) throws(ByteReaderError)
+        -> Bool
+    {
         let account: SavedAccount = try SavedAccount(decoding: bytes)
         let (whole, version): (Address, UInt64) = (account.whole, account.homeMark?.version ?? 0)
-        guard let name = whole.user, let move = move(of: whole.text), account.homeMark?.stage != .arriving,
-            !account.register(whole).value.isEmpty, found[whole.text].map({ $0.version < version }) ?? true,
-            ReleaseMark(stored: account.register(whole.part(.released)).value)?.time ?? 0 >= releasedAt(name)
+        guard let move = move(of: whole.text), account.homeMark?.stage != .arriving, !namesakes.contains(whole.text),
+            !account.register(whole).value.isEmpty, !isReleased(account),
+            found[whole.text].map({ ($0.version, $0.savedAt) < (version, end) }) ?? true
         else { return false }
         var records: [ReplicaRecord] = [Self.setting(.home, to: move.encode(), in: account)]
         if case let stored = account.register(whole.part(.people)).value, !stored.isEmpty {
@@ -69,13 +77,19 @@ public struct MissedMoves: Sendable {
             for other in people.named where releasedAt(other) > time { people.forget(other) }
             records.append(Self.setting(.people, to: people.encode(), in: account))
         }
-        found[whole.text] = (version, try SavedAccount.adding(records, to: bytes, of: whole))
+        found[whole.text] = (version, end, try SavedAccount.adding(records, to: bytes, of: whole))
         return true
     }
 
     /// The mark that this region would have.
     private func move(of name: String) -> HomeMark? {
         marks[name].flatMap { Self.hasLeft($0) && ids.contains($0.region) ? $0.at(.here) : nil }
+    }
+
+    /// Whether its name was released after it was saved.
+    private func isReleased(_ account: SavedAccount) -> Bool {
+        let saved: WallTime = ReleaseMark(stored: account.register(account.whole.part(.released)).value)?.time ?? 0
+        return account.whole.user.map(releasedAt) ?? 0 > saved
     }
 
     private func releasedAt(_ name: UserName) -> WallTime { releases[ReleaseMark.note(of: name)] ?? 0 }

@@ -1,11 +1,11 @@
 import { join, toBase64, utf8 } from "../encryption/bytes.js";
 import { sha256 } from "../encryption/primitives.js";
-import { isOfUnencrypted } from "../history/transfer.js";
+import { isOfUnencrypted } from "./transfer.js";
 
 // Up to release 0.7, a terminal has named the lines of release 0.1 by their index alone. So different messages of two
 // devices have the same id.
 
-/** @typedef {import("../history/transfer.js").Saved} Saved */
+/** @typedef {import("./transfer.js").Saved} Saved */
 
 const linesMax = 500;
 /** @type {Promise<string[]> | undefined} */
