@@ -62,7 +62,8 @@ class Node:
             except OSError:
                 if time.monotonic() > deadline or self.process.poll() is not None:
                     log = (self.folder / "log").read_text()
-                    raise AssertionError(f"{self.url} is not ready. The end of its log:\n{log[-2000:]}")
+                    raise AssertionError(
+                        f"{self.url} is not ready (exit code: {self.process.poll()}). Its log ends:\n{log[-2000:]}")
                 time.sleep(0.05)
 
     def cpu_seconds(self):

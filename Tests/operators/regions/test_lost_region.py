@@ -396,15 +396,41 @@ class LostRegion(Globe):
         self.operate(self.europe, "backup", backups)
         self.assertIn("cannot be brought back: bob.", self.restore(self.asia, "--movers-from", backups))
 
-    def test_a_search_for_movers_names_what_it_cannot_know(self):
-        person(self.europe, "mover")
-        backups = self.europe.folder / "backups"
+    def test_the_latest_state_of_a_mover_comes_back_also_after_a_second_loss(self):
+        mover, options = person(self.europe, "mover"), []
+
+        def save_europe(name):
+            self.operate(self.europe, "backup", self.europe.folder / name)
+            options.extend(["--movers-from", self.europe.folder / name])
+
+        self.back_up()
+        save_europe("early")
+        self.operate(self.europe, "user", "disable", "mover")
+        save_europe("late")
+        self.move("asia")
+        for attempt in "first", "second":
+            save_europe(attempt)
+            self.assertIn("since the backup: mover. ", self.restore(self.asia, *options))
+            self.assertNotIn("lost accounts", self.link(self.europe, self.asia, "asia"))
+            wait_until_linked([self.europe, self.asia])
+            self.assertEqual(mover.request("GET", "/v1/me"), "ACCOUNT_DISABLED")
+            del options[4:]
+
+    def test_a_search_for_movers_names_what_it_cannot_know_and_refuses_other_targets(self):
+        third, backups = self.enterContext(self.cluster(2)).nodes[0], self.europe.folder / "backups"
+        self.operate(third, "backup", third.folder / "backups")
         self.operate(self.europe, "backup", backups)
         self.back_up()
-        self.come_back()
-        self.move("asia")
+        self.assertIn("No target says", self.restore(self.asia, "--movers-from", third.folder / "backups"))
+        for wrong in third, self.asia:
+            words = "--movers-from", backups, "--movers-from", wrong.folder / "backups"
+            refusal = self.operate(self.asia, "restore", self.asia.folder / "backups", *words, code=1)
+            self.assertIn("has no backups of another region of this service", refusal)
+        self.link(self.europe, self.asia, "asia")
+        wait_until_linked([self.europe, self.asia])
+        self.link(self.europe, third, "america")
         self.operate(self.europe, "backup", backups)
-        self.assertIn("after an earlier restore, they are missing", self.restore(self.asia, "--movers-from", backups))
+        self.assertIn("name its target too", self.restore(self.asia, "--movers-from", backups))
         max(backups.rglob("*.pack")).unlink()
         self.assertIn("is missing. Somebody who has moved may be", self.restore(self.asia, "--movers-from", backups))
 

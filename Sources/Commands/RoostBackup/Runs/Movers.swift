@@ -4,6 +4,16 @@ import RoostNode
 /// Takes the users whom a region's backup lacks from the backups of the regions that they have left.
 /// Call `note` for each of those, then `compare`, then `search` for each.
 public struct Movers: Sendable {
+    /// What the target of another region says of itself.
+    public struct Source: Sendable {
+        /// The region's first id.
+        public let origin: ClusterID
+        /// It knows the moves up to this time.
+        public let savedAt: WallTime
+        /// The value of the register that was asked for.
+        public let record: [UInt8]
+    }
+
     private typealias Take = (_ name: String, _ saved: [UInt8]?, _ changed: [UInt8]) throws -> Void
 
     private let index: BackupIndex
@@ -13,8 +23,6 @@ public struct Movers: Sendable {
     public private(set) var found: [String: (backupAt: WallTime, savedAt: WallTime)] = [:]
     /// Why it may have missed somebody, or a later state.
     public private(set) var doubts: Set<String> = []
-    /// Whether `note` was given a target of the region that is restored.
-    public private(set) var hasReadOwnRegion: Bool = false
 
     /// `index` is the backup that is restored.
     public init(into index: BackupIndex, of archive: BackupArchive) async throws {
@@ -25,31 +33,34 @@ public struct Movers: Sendable {
     /// Those whom no backup has.
     public var missing: [String] { moves.names.subtracting(found.keys).sorted() }
 
-    /// Whether somebody has left for a cluster of which no target has a backup.
-    public var hasUnknownTarget: Bool { !moves.targets.isSubset(of: knownClusters) }
-
     /// Senders must repeat their messages from this time on.
-    var oldestAt: WallTime? { found.values.map(\.backupAt).min() }
+    public var oldestAt: WallTime? { found.values.map(\.backupAt).min() }
 
     var accounts: [String: [UInt8]] { moves.accounts }
 
-    /// Finds who has left another region. Returns the time up to which its target knows that.
-    public mutating func note(in archive: BackupArchive, _ saved: ChangeArchive) async throws -> WallTime? {
+    /// Finds who has left another region. Returns `nil` if no backup is usable.
+    public mutating func note(in archive: BackupArchive, _ saved: ChangeArchive, reading key: Address) async throws
+        -> Source?
+    {
         knownClusters.formUnion(try await Movers.clusters(in: archive))
         for number in archive.numbers {
             do {
                 let (latest, replay): (BackupIndex, ChangeReplay) = try await open(number, in: archive, saved)
-                try await Movers.read(latest, replay, in: archive, names: nil) { _, _, bytes in
+                var record: [UInt8] = []
+                try await Movers.read(latest, replay, in: archive, names: nil) { name, _, bytes in
                     try moves.note(abroad: bytes)
+                    if name == key.whole.text { record = try SavedAccount(decoding: bytes).value(at: key) }
                 }
-                if latest.facts.origin == index.facts.origin { hasReadOwnRegion = true }
-                return replay.savedAt ?? latest.time
+                return Source(origin: latest.facts.origin, savedAt: replay.savedAt ?? latest.time, record: record)
             } catch let file as UnusableFile {
                 doubts.insert("\(file)")
             }
         }
         return nil
     }
+
+    /// Call it if all regions are noted. A cluster without a backup was then this one, after an earlier restore.
+    public mutating func claimUnknownClusters() { moves.ids.formUnion(moves.targets.subtracting(knownClusters)) }
 
     /// Leaves out those whom the restore has anyway.
     public mutating func compare(with archive: BackupArchive, _ replay: ChangeReplay?) async throws {

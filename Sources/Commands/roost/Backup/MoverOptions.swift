@@ -1,4 +1,5 @@
 import ArgumentParser
+import RoostAPI
 import RoostBackup
 import RoostCore
 
@@ -20,22 +21,48 @@ struct MoverOptions: ParsableArguments {
     ) async throws -> Movers? {
         guard !moversFrom.isEmpty else { return nil }
         var movers: Movers = try await Movers(into: index, of: archive)
+        var sources: [(target: String, source: Movers.Source)] = []
+        let list: Address = KnownClusters.address(of: KnownClusters.key)
         try await open(with: options, display) { target, other, saved in
             guard !other.numbers.isEmpty else { throw BackupError.noBackup(target: target, number: nil) }
-            guard let time = try await movers.note(in: other, saved) else {
+            guard let source = try await movers.note(in: other, saved, reading: list) else {
                 throw Refused("\(target) has no usable backup. \(movers.doubts.sorted().joined(separator: " "))")
             }
-            guard !movers.hasReadOwnRegion else {
-                throw Refused("\(target) has backups of this region. --movers-from needs the target of another one.")
-            }
-            display.say("\(target) knows the moves up to \(time.utcText).")
+            sources.append((target, source))
+            display.say("\(target) knows the moves up to \(source.savedAt.utcText).")
         }
+        let gap: String? = try Self.gap(in: sources, beside: index.facts.origin)
+        if gap == nil { movers.claimUnknownClusters() }
         try await movers.compare(with: archive, replay)
         try await open(with: options, display) { _, other, saved in try await movers.search(in: other, saved) }
-        let warnings: [String] = Self.warnings(about: movers)
+        let warnings: [String] = Self.warnings(about: movers) + [gap].compactMap(\.self)
         for warning in warnings { display.warn(warning) }
-        if warnings.isEmpty { display.say("The backup lacks nobody who had moved here from there by then.") }
+        if warnings.isEmpty { display.say("The backup lacks nobody who had moved here by then.") }
         return movers
+    }
+
+    /// Says why the targets may not cover all other regions. Throws if one is not of them.
+    private static func gap(in sources: [(target: String, source: Movers.Source)], beside own: ClusterID) throws
+        -> String?
+    {
+        var known: KnownClusters = KnownClusters()
+        for (_, source) in sources {
+            if let list = try KnownClusters.record(in: source.record), list.clusters.contains("\(own)") {
+                known.add(list)
+            }
+        }
+        // Release 0.7 has saved no list.
+        let isListed: Bool = sources.contains { !$0.source.record.isEmpty }
+        for (target, source) in sources
+        where source.origin == own || isListed && !known.clusters.contains("\(source.origin)") {
+            throw Refused("\(target) has no backups of another region of this service. Nothing was changed.")
+        }
+        guard isListed else { return "No target says that its cluster was linked with this one. Check their names." }
+        let covered: [ClusterID] = [own] + known.closedClusters + sources.map(\.source.origin)
+        let rest: [String] = Set(known.clusters).subtracting(covered.map { "\($0)" }).sorted()
+        guard !rest.isEmpty else { return nil }
+        return "No target is of the region that began as \(list(rest)). Unless that was unlinked, name its target too: "
+            + "otherwise its movers are missing, and all movers if this region was restored since the backup."
     }
 
     private static func warnings(about movers: Movers) -> [String] {
@@ -47,11 +74,6 @@ struct MoverOptions: ParsableArguments {
         }
         if !movers.missing.isEmpty {
             lines.append("These have moved here, and cannot be brought back: \(list(movers.missing)).")
-        }
-        if movers.hasUnknownTarget {
-            lines.append(
-                "Some have moved to a cluster of which none of these targets has a backup. If that was this region "
-                    + "after an earlier restore, they are missing.")
         }
         return lines
     }

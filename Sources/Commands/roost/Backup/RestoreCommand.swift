@@ -135,8 +135,9 @@ struct RestoreCommand: AsyncParsableCommand {
             try opened.display.result(restored, text: RestoreCommand.text(of: restored, lacking: gaps))
             if let region { opened.display.warn(RestoreCommand.linkAdvice(for: region)) }
             let hadLoss: Bool = index.notes?.setback != nil || !gaps.isEmpty
+            let since: String = movers?.oldestAt.flatMap { $0 < index.time ? $0.utcText : nil } ?? report.shownTime
             opened.display.say(
-                RestoreCommand.losses(since: report.shownTime, changesUntil: restored.changesUntil, hadLoss: hadLoss))
+                RestoreCommand.losses(since: since, changesUntil: restored.changesUntil, hadLoss: hadLoss))
             opened.display.say(
                 "Links for new passwords have ended. roost user reset-password and import make new ones.")
             for line in choice?.omissions ?? [] { opened.display.say(line) }

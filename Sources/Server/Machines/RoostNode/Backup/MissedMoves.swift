@@ -7,8 +7,8 @@ import RoostServerCore
 /// The users who have moved into a region too late for its backup. It is given encoded ``SavedAccount``s in three
 /// passes: the latest of the other regions, those of this region, and earlier ones of the other regions.
 public struct MissedMoves: Sendable {
-    /// The clusters that this region has been.
-    private let ids: Set<ClusterID>
+    /// The clusters that this region has been: it has another id after each restore.
+    public var ids: Set<ClusterID>
     /// The latest in any other region, by user.
     private var marks: [String: HomeMark] = [:]
     /// By ``ReleaseMark/note(of:)``.
@@ -17,7 +17,7 @@ public struct MissedMoves: Sendable {
     /// This region's backup has a former holder, whose seats and contacts the user would inherit.
     private var namesakes: Set<String> = []
 
-    /// Begins the search for a region, which has another id after each restore.
+    /// Begins the search.
     public init(into ids: Set<ClusterID>) { self.ids = ids }
 
     /// The users.
@@ -34,7 +34,7 @@ public struct MissedMoves: Sendable {
         let account: SavedAccount = try SavedAccount(decoding: bytes)
         guard account.whole.kind == .user else {
             let key: Address = account.whole.part(.releaseNote)
-            guard let release = ReleaseMark(stored: account.register(key).value) else { return }
+            guard let release = ReleaseMark(stored: account.value(at: key)) else { return }
             return releases[key] = max(releases[key] ?? 0, release.time)
         }
         guard let mark = account.homeMark, marks[account.whole.text]?.precedes(mark) ?? true else { return }
@@ -46,7 +46,7 @@ public struct MissedMoves: Sendable {
         let account: SavedAccount = try SavedAccount(decoding: bytes)
         guard let move = move(of: account.whole.text) else { return }
         let mark: HomeMark? = account.homeMark
-        let isServed: Bool = !account.register(account.whole).value.isEmpty && mark?.stage ?? .here == .here
+        let isServed: Bool = !account.value(at: account.whole).isEmpty && mark?.stage ?? .here == .here
         if mark?.precedes(move) == false || isServed && !isReleased(account) {
             marks[account.whole.text] = nil
         } else if isServed {
@@ -68,11 +68,11 @@ public struct MissedMoves: Sendable {
         let account: SavedAccount = try SavedAccount(decoding: bytes)
         let (whole, version): (Address, UInt64) = (account.whole, account.homeMark?.version ?? 0)
         guard let move = move(of: whole.text), account.homeMark?.stage != .arriving, !namesakes.contains(whole.text),
-            !account.register(whole).value.isEmpty, !isReleased(account),
+            !account.value(at: whole).isEmpty, !isReleased(account),
             found[whole.text].map({ ($0.version, $0.savedAt) < (version, end) }) ?? true
         else { return false }
         var records: [ReplicaRecord] = [Self.setting(.home, to: move.encode(), in: account)]
-        if case let stored = account.register(whole.part(.people)).value, !stored.isEmpty {
+        if case let stored = account.value(at: whole.part(.people)), !stored.isEmpty {
             var people: People = try People(decoding: stored)
             for other in people.named where releasedAt(other) > time { people.forget(other) }
             records.append(Self.setting(.people, to: people.encode(), in: account))
@@ -88,7 +88,7 @@ public struct MissedMoves: Sendable {
 
     /// Whether its name was released after it was saved.
     private func isReleased(_ account: SavedAccount) -> Bool {
-        let saved: WallTime = ReleaseMark(stored: account.register(account.whole.part(.released)).value)?.time ?? 0
+        let saved: WallTime = ReleaseMark(stored: account.value(at: account.whole.part(.released)))?.time ?? 0
         return account.whole.user.map(releasedAt) ?? 0 > saved
     }
 

@@ -109,6 +109,9 @@ public struct SavedAccount: Sendable {
         return state
     }
 
+    /// The latest saved value of a register.
+    public func value(at key: Address) -> [UInt8] { register(key).value }
+
     var homeMark: HomeMark? { whole.kind == .claim ? nil : HomeMark(stored: register(whole.part(.home)).value) }
 
     /// What a decoded account contains. A user who is deleted, or has left the region, does not count.

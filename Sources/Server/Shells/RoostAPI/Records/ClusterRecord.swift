@@ -20,7 +20,9 @@ extension ClusterRecord {
     }
 
     /// The record in a register's value, whatever its key is.
-    static func record(in value: [UInt8]) throws(Denial) -> Self? { try StoredRecord<Self>.decode(value)?.record }
+    package static func record(in value: [UInt8]) throws(Denial) -> Self? {
+        try StoredRecord<Self>.decode(value)?.record
+    }
 
     fileprivate static func digest(of key: String) -> Data {
         Data(SHA256.hash(Array("\(kind.rawValue)/\(key)".utf8)))

@@ -114,7 +114,9 @@ struct RegionDesk: AdminFeature, Service {
         guard try await facts().isRestoring, try await registers.record(FilledMark.self) == nil else { return }
         // A backup from before the first link waits only with `--closed`, and `roost reopen` would let people in.
         guard await RestoreHold.allowsChanges(in: registers) else {
-            throw Denial(.conflict, "RESTORING", "a restore is unfinished: let roost restore complete it first")
+            throw Denial(
+                .conflict, "RESTORING",
+                "a restore is unfinished: let roost restore complete it first. After --closed, run roost reopen there")
         }
     }
 
