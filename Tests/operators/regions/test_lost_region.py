@@ -389,7 +389,8 @@ class LostRegion(Globe):
     def test_a_mover_does_not_take_the_place_of_a_former_holder_in_the_backup(self):
         self.back_up()
         self.release(self.asia, "bob")
-        person(self.europe, "bob")
+        person(self.asia, "bob")
+        self.operate(self.europe, "user", "move", "bob", "--region", "europe")
         backups = self.europe.folder / "backups"
         self.operate(self.europe, "backup", backups)
         self.operate(self.europe, "user", "move", "bob", "--region", "asia")

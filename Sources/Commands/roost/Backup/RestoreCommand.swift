@@ -171,7 +171,7 @@ struct RestoreCommand: AsyncParsableCommand {
     static func linkAdvice(for region: String, repeating command: String = "the restore") -> String {
         """
         It serves nobody until it is linked again. Run in another region: roost region link HOST:PORT --name \(region). \
-        To serve without the other regions, repeat \(command) with --alone.
+        To serve without the other regions, repeat \(command) with --alone. \
         Before the link: who has moved here too late for the backup and its changes needs a restore with \
         --movers-from, on empty nodes. See roost restore --help.
         """
