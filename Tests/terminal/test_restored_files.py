@@ -68,7 +68,7 @@ def test_a_deletion_counts_in_a_recovery_although_its_device_never_had_the_messa
     second.prints("Later")
     leave(second)
     for word in "confirm", "save":
-        family.run("bob-second", "recovery", word)
+        family.run("bob-second", "recovery", word, typed=code)
     family.run("bob-new", "recovery", "use", typed=code)
     texts = {text for [text] in execute(family, "bob-new", "SELECT text FROM message")}
     assert {b"Kept", b"Later", b"Regretted"} - texts == {b"Regretted"}

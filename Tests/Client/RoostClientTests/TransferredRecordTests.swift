@@ -159,7 +159,10 @@ struct TransferredRecordTests {
         }
         new.now += 60 * 86_400_000
         try new.run { try $0.removeExpired() }
-        #expect(try new.run(UnmetDeletion.all)?.count == 2000)
+        let minutes: [Int64]? = try new.run(UnmetDeletion.all)?.map {
+            ($0.atMs - Int64(TestHistory.start.milliseconds)) / 60_000
+        }
+        #expect(minutes == Array((300..<2300).reversed()))
     }
 
     @Test func `one that cannot be stored does not count`() throws {

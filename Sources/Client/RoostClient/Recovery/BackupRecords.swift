@@ -99,7 +99,8 @@ package struct BackupRecords {
 
     func mayBringBack(_ hash: MessageID) throws -> Bool {
         let sql: String = """
-            SELECT 1 FROM setting WHERE name = 'had ' || hex(?1) AND NOT EXISTS (SELECT 1 FROM message WHERE hash = ?1)
+            SELECT 1 FROM setting WHERE name = 'had ' || hex(?1)
+            AND NOT EXISTS (SELECT 1 FROM message WHERE hash = ?1 AND text IS NOT NULL)
             """
         return try !history.rows(sql, [hash.data]).isEmpty
     }

@@ -11,7 +11,7 @@ package struct UnmetDeletion: Codable, Equatable, Sendable {
     let chat: String
     /// The deletion counts only for a message of this person: its sender, or whom an admin has named.
     let author: String
-    let atMs: Int64
+    package let atMs: Int64
 
     /// The latest ones; `nil` for none.
     package static func all(in history: History) throws -> [UnmetDeletion]? {

@@ -59,8 +59,20 @@ public struct Movers: Sendable {
         return nil
     }
 
-    /// Call it if all regions are noted. A cluster without a backup was then this one, after an earlier restore.
+    /// Whether somebody has left for a cluster of which no target has a backup.
+    public var hasUnknownClusters: Bool { !moves.targets.isSubset(of: knownClusters) }
+
+    /// Takes those for this region, after an earlier restore.
     public mutating func claimUnknownClusters() { moves.ids.formUnion(moves.targets.subtracting(knownClusters)) }
+
+    /// The value of a register in the backup that is restored.
+    public func value(at key: Address, in archive: BackupArchive) async throws -> [UInt8] {
+        var value: [UInt8] = []
+        try await Movers.read(index, nil, in: archive, names: [key.whole.text]) { _, _, bytes in
+            value = try SavedAccount(decoding: bytes).value(at: key)
+        }
+        return value
+    }
 
     /// Leaves out those whom the restore has anyway.
     public mutating func compare(with archive: BackupArchive, _ replay: ChangeReplay?) async throws {

@@ -31,41 +31,38 @@ struct MoverOptions: ParsableArguments {
             sources.append((target, source))
             display.say("\(target) knows the moves up to \(source.savedAt.utcText).")
         }
-        let gap: String? = try Self.gap(in: sources, beside: index.facts.origin)
+        let own: KnownClusters? = try KnownClusters.record(in: try await movers.value(at: list, in: archive))
+        let gap: String? = try Self.gap(in: sources, beside: index.facts.origin, closed: own?.closedClusters ?? [])
         if gap == nil { movers.claimUnknownClusters() }
         try await movers.compare(with: archive, replay)
         try await open(with: options, display) { _, other, saved in try await movers.search(in: other, saved) }
-        let warnings: [String] = Self.warnings(about: movers) + [gap].compactMap(\.self)
+        let warnings: [String] = Self.warnings(about: movers, gap: gap)
         for warning in warnings { display.warn(warning) }
         if warnings.isEmpty { display.say("The backup lacks nobody who had moved here by then.") }
         return movers
     }
 
     /// Says why the targets may not cover all other regions. Throws if one is not of them.
-    private static func gap(in sources: [(target: String, source: Movers.Source)], beside own: ClusterID) throws
-        -> String?
-    {
+    private static func gap(
+        in sources: [(target: String, source: Movers.Source)], beside own: ClusterID, closed: [ClusterID]
+    ) throws -> String? {
+        let lists: [KnownClusters] = try sources.compactMap { try KnownClusters.record(in: $0.source.record) }
         var known: KnownClusters = KnownClusters()
-        for (_, source) in sources {
-            if let list = try KnownClusters.record(in: source.record), list.clusters.contains("\(own)") {
-                known.add(list)
-            }
-        }
-        // Release 0.7 has saved no list.
-        let isListed: Bool = sources.contains { !$0.source.record.isEmpty }
+        for list in lists where list.clusters.contains("\(own)") { known.add(list) }
+        // A link by release 0.7 has listed none.
+        let isListed: Bool = lists.contains { !$0.clusters.isEmpty }
         for (target, source) in sources
         where source.origin == own || isListed && !known.clusters.contains("\(source.origin)") {
             throw Refused("\(target) has no backups of another region of this service. Nothing was changed.")
         }
         guard isListed else { return "No target says that its cluster was linked with this one. Check their names." }
-        let covered: [ClusterID] = [own] + known.closedClusters + sources.map(\.source.origin)
+        let covered: [ClusterID] = [own] + closed + sources.map(\.source.origin)
         let rest: [String] = Set(known.clusters).subtracting(covered.map { "\($0)" }).sorted()
         guard !rest.isEmpty else { return nil }
-        return "No target is of the region that began as \(list(rest)). Unless that was unlinked, name its target too: "
-            + "otherwise its movers are missing, and all movers if this region was restored since the backup."
+        return "Anybody from the region that began as \(list(rest)) may be missing: name its target too."
     }
 
-    private static func warnings(about movers: Movers) -> [String] {
+    private static func warnings(about movers: Movers, gap: String?) -> [String] {
         var lines: [String] = movers.doubts.sorted().map { "\($0) Somebody who has moved may be missing or outdated." }
         if let oldest = movers.found.values.map(\.savedAt).min() {
             lines.append(
@@ -75,7 +72,13 @@ struct MoverOptions: ParsableArguments {
         if !movers.missing.isEmpty {
             lines.append("These have moved here, and cannot be brought back: \(list(movers.missing)).")
         }
-        return lines
+        if let gap { lines.append(gap) }
+        guard movers.hasUnknownClusters else { return lines }
+        let result: String =
+            gap == nil
+            ? "It counts as this region after an earlier restore. If it is another, back it up, and restore again."
+            : "If that was this region after an earlier restore, they are missing."
+        return lines + ["Some have moved to a cluster of which none of these targets has a backup. \(result)"]
     }
 
     private func open(
