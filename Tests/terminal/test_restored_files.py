@@ -67,6 +67,8 @@ def test_a_deletion_counts_in_a_recovery_although_its_device_never_had_the_messa
     alice.enter(f"/delete #{find(alice, '#([0-9]+) .*Regretted')}", "Later")
     second.prints("Later")
     leave(second)
+    # She would repeat the deletion for the next device.
+    leave(alice)
     for word in "confirm", "save":
         family.run("bob-second", "recovery", word, typed=code)
     family.run("bob-new", "recovery", "use", typed=code)

@@ -386,6 +386,22 @@ class LostRegion(Globe):
         contacts = str(mover.request("GET", "/v1/contacts"))
         self.assertEqual(("'ada'" in contacts, "'carol'" in contacts), (True, False))
 
+    def test_a_mover_inherits_nothing_of_a_former_holder_from_the_restored_region(self):
+        group = found(self.bob, self.ada, person(self.europe, "mover"))
+        for name in "ada", "mover":
+            self.bob.request("PUT", f"/v1/contacts/{name}")
+        self.back_up()
+        self.release(self.europe, "mover")
+        mover = person(self.europe, "mover")
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        self.move("asia")
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        self.restore_with_movers()
+        contacts = str(self.bob.request("GET", "/v1/contacts"))
+        self.assertEqual(("'ada'" in contacts, "'mover'" in contacts), (True, False))
+        self.assertEqual(members(self.bob, group), ["ada", "bob"])
+        self.assertEqual(mover.request("GET", "/v1/me")["user"], "mover")
+
     def test_a_mover_does_not_take_the_place_of_a_former_holder_in_the_backup(self):
         self.back_up()
         self.release(self.asia, "bob")

@@ -66,11 +66,13 @@ struct MoverOptions: ParsableArguments {
         var lines: [String] = movers.doubts.sorted().map { "\($0) Somebody who has moved may be missing or outdated." }
         if let oldest = movers.found.values.map(\.savedAt).min() {
             lines.append(
-                "These have moved here since the backup: \(list(movers.found.keys.sorted())). Their accounts are as "
-                    + "of \(oldest.utcText), or as they left: repeat later deletions and suspensions.")
+                "These have moved here since the backup: \(list(movers.found.keys.sorted())). They are as their former "
+                    + "home had saved them by \(oldest.utcText): repeat later deletions and suspensions.")
         }
         if !movers.missing.isEmpty {
-            lines.append("These have moved here, and cannot be brought back: \(list(movers.missing)).")
+            lines.append(
+                "These have moved here, and cannot be brought back: \(list(movers.missing)). If a target from before "
+                    + "their move is left, name it too.")
         }
         if let gap { lines.append(gap) }
         guard movers.hasUnknownClusters else { return lines }
