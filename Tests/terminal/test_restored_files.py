@@ -5,6 +5,7 @@ import hashlib
 import pytest
 
 from harness.waiting import wait_for
+from operators.restoring.case import admin
 from terminal.test_kept_files import Family, execute, find, leave, number_of
 
 LINE = hashlib.sha256(b"line 0").hexdigest()[:16]
@@ -55,8 +56,10 @@ def test_a_failed_download_gives_no_hope_if_nobody_is_asked(family):
 
 def test_a_deletion_counts_in_a_recovery_although_its_device_never_had_the_message(family):
     bob = family.join("bob")
-    alice = family.join("alice", "/to bob", "Kept", "Regretted")
+    alice = family.join("alice", "/group hens bob", "Kept", "Regretted")
     bob.prints("Regretted")
+    # A new device would get what still waits.
+    wait_for("an empty mailbox", lambda: not admin(family.node, "queue?user=bob")["messages"])
     leave(bob)
     code = family.run("bob", "recovery", "new").splitlines()[0]
     bob = family.chat("bob", registers=False)
