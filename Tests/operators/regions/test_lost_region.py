@@ -387,20 +387,32 @@ class LostRegion(Globe):
         self.assertEqual(("'ada'" in contacts, "'carol'" in contacts), (True, False))
 
     def test_a_mover_inherits_nothing_of_a_former_holder_from_the_restored_region(self):
-        group = found(self.bob, self.ada, person(self.europe, "mover"))
-        for name in "ada", "mover":
-            self.bob.request("PUT", f"/v1/contacts/{name}")
+        person(self.europe, "mover")
+        self.bob.request("PUT", "/v1/contacts/mover")
         self.back_up()
         self.release(self.europe, "mover")
+        mover, backups = person(self.europe, "mover"), self.europe.folder / "backups"
+        self.operate(self.europe, "backup", backups)
+        self.move("asia")
+        self.operate(self.europe, "backup", backups)
+        self.assertIn("cannot be brought back: mover.", self.restore(self.asia, "--movers-from", backups))
+        self.assertIn("lost accounts: mover.", self.link(self.europe, self.asia, "asia"))
+        wait_until_linked([self.europe, self.asia])
+        self.assertEqual(mover.request("GET", "/v1/me"), "UNAUTHENTICATED")
+
+    def test_a_former_holder_who_comes_back_is_no_contact_of_a_mover(self):
+        self.back_up()
+        self.release(self.asia, "bob")
+        person(self.asia, "bob")
         mover = person(self.europe, "mover")
+        for name in "ada", "bob":
+            mover.request("PUT", f"/v1/contacts/{name}")
         self.operate(self.europe, "backup", self.europe.folder / "backups")
         self.move("asia")
         self.operate(self.europe, "backup", self.europe.folder / "backups")
         self.restore_with_movers()
-        contacts = str(self.bob.request("GET", "/v1/contacts"))
-        self.assertEqual(("'ada'" in contacts, "'mover'" in contacts), (True, False))
-        self.assertEqual(members(self.bob, group), ["ada", "bob"])
-        self.assertEqual(mover.request("GET", "/v1/me")["user"], "mover")
+        contacts = str(mover.request("GET", "/v1/contacts"))
+        self.assertEqual(("'ada'" in contacts, "'bob'" in contacts), (True, False))
 
     def test_a_mover_does_not_take_the_place_of_a_former_holder_in_the_backup(self):
         self.back_up()

@@ -17,6 +17,7 @@ public struct Movers: Sendable {
     private typealias Take = (_ name: String, _ saved: [UInt8]?, _ changed: [UInt8]) throws -> Void
 
     private let index: BackupIndex
+    private let replay: ChangeReplay?
     private var moves: MissedMoves
     private var knownClusters: Set<ClusterID>
     /// Those that were found, each with the time of the backup and that of its last changes.
@@ -24,10 +25,10 @@ public struct Movers: Sendable {
     /// Why it may have missed somebody, or a later state.
     public private(set) var doubts: Set<String> = []
 
-    /// `index` is the backup that is restored.
-    public init(into index: BackupIndex, of archive: BackupArchive) async throws {
-        (self.index, knownClusters) = (index, try await Movers.clusters(in: archive))
-        moves = MissedMoves(into: knownClusters)
+    /// `index` and `replay` are what is restored.
+    public init(into index: BackupIndex, _ replay: ChangeReplay?, of archive: BackupArchive) async throws {
+        (self.index, self.replay, knownClusters) = (index, replay, try await Movers.clusters(in: archive))
+        moves = MissedMoves(into: knownClusters, upTo: replay?.savedAt ?? index.time)
     }
 
     /// Those whom no backup has.
@@ -75,7 +76,7 @@ public struct Movers: Sendable {
     }
 
     /// Leaves out those whom the restore has anyway.
-    public mutating func compare(with archive: BackupArchive, _ replay: ChangeReplay?) async throws {
+    public mutating func compare(with archive: BackupArchive) async throws {
         try await Movers.read(index, replay, in: archive, names: moves.names) { _, _, bytes in
             try moves.note(atHome: bytes)
         }

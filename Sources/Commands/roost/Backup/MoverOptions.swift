@@ -20,7 +20,7 @@ struct MoverOptions: ParsableArguments {
         display: BackupDisplay
     ) async throws -> Movers? {
         guard !moversFrom.isEmpty else { return nil }
-        var movers: Movers = try await Movers(into: index, of: archive)
+        var movers: Movers = try await Movers(into: index, replay, of: archive)
         var sources: [(target: String, source: Movers.Source)] = []
         let list: Address = KnownClusters.address(of: KnownClusters.key)
         try await open(with: options, display) { target, other, saved in
@@ -34,7 +34,7 @@ struct MoverOptions: ParsableArguments {
         let own: KnownClusters? = try KnownClusters.record(in: try await movers.value(at: list, in: archive))
         let gap: String? = try Self.gap(in: sources, beside: index.facts.origin, closed: own?.closedClusters ?? [])
         if gap == nil { movers.claimUnknownClusters() }
-        try await movers.compare(with: archive, replay)
+        try await movers.compare(with: archive)
         try await open(with: options, display) { _, other, saved in try await movers.search(in: other, saved) }
         let warnings: [String] = Self.warnings(about: movers, gap: gap)
         for warning in warnings { display.warn(warning) }
@@ -71,8 +71,8 @@ struct MoverOptions: ParsableArguments {
         }
         if !movers.missing.isEmpty {
             lines.append(
-                "These have moved here, and cannot be brought back: \(list(movers.missing)). If a target from before "
-                    + "their move is left, name it too.")
+                "These have moved here, and cannot be brought back: \(list(movers.missing)). Either no target is from "
+                    + "before their move, or their names were released since the backup.")
         }
         if let gap { lines.append(gap) }
         guard movers.hasUnknownClusters else { return lines }

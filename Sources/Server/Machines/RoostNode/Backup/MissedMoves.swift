@@ -7,6 +7,10 @@ import RoostServerCore
 /// The users who have moved into a region too late for its backup. It is given encoded ``SavedAccount``s in three
 /// passes: the latest of the other regions, those of this region, and earlier ones of the other regions.
 public struct MissedMoves: Sendable {
+    /// A release takes some time, and the regions' clocks differ.
+    private static let slack: TimeSpan = .seconds(60)
+
+    private let restoredUpTo: WallTime
     /// The clusters that this region has been: it has another id after each restore.
     public var ids: Set<ClusterID>
     /// The latest in any other region, by user.
@@ -14,11 +18,9 @@ public struct MissedMoves: Sendable {
     /// By ``ReleaseMark/note(of:)``.
     private var releases: [Address: WallTime] = [:]
     private var found: [String: (version: UInt64, savedAt: WallTime, bytes: [UInt8])] = [:]
-    /// This region's backup has a former holder, whose seats and contacts the user would inherit.
-    private var namesakes: Set<String> = []
 
-    /// Begins the search.
-    public init(into ids: Set<ClusterID>) { self.ids = ids }
+    /// Begins the search for a region whose backup and changes reach up to `time`.
+    public init(into ids: Set<ClusterID>, upTo time: WallTime) { (self.ids, restoredUpTo) = (ids, time) }
 
     /// The users.
     public var names: Set<String> { Set(marks.keys.filter { move(of: $0) != nil }) }
@@ -47,11 +49,7 @@ public struct MissedMoves: Sendable {
         guard let move = move(of: account.whole.text) else { return }
         let mark: HomeMark? = account.homeMark
         let isServed: Bool = !account.value(at: account.whole).isEmpty && mark?.stage ?? .here == .here
-        if mark?.precedes(move) == false || isServed && !isReleased(account) {
-            marks[account.whole.text] = nil
-        } else if isServed {
-            namesakes.insert(account.whole.text)
-        }
+        if mark?.precedes(move) == false || isServed && !isReleased(account) { marks[account.whole.text] = nil }
     }
 
     /// Whether a backup has read a user after the departure. The changes of the last seconds then make only a fragment.
@@ -67,14 +65,18 @@ public struct MissedMoves: Sendable {
     {
         let account: SavedAccount = try SavedAccount(decoding: bytes)
         let (whole, version): (Address, UInt64) = (account.whole, account.homeMark?.version ?? 0)
-        guard let move = move(of: whole.text), account.homeMark?.stage != .arriving, !namesakes.contains(whole.text),
+        guard let move = move(of: whole.text), account.homeMark?.stage != .arriving,
             !account.value(at: whole).isEmpty, !isReleased(account),
             found[whole.text].map({ ($0.version, $0.savedAt) < (version, end) }) ?? true
         else { return false }
+        // This region's groups and contacts may mean a former holder. Such an account is no older than the backup.
+        guard Self.releasedAt(account) + Self.slack < restoredUpTo else { return false }
         var records: [ReplicaRecord] = [Self.setting(.home, to: move.encode(), in: account)]
         if case let stored = account.value(at: whole.part(.people)), !stored.isEmpty {
             var people: People = try People(decoding: stored)
-            for other in people.named where releasedAt(other) > time { people.forget(other) }
+            // This list may mean a former holder, or the restore may bring one back.
+            let since: WallTime = min(time, restoredUpTo)
+            for other in people.named where releasedAt(other) > since { people.forget(other) }
             records.append(Self.setting(.people, to: people.encode(), in: account))
         }
         found[whole.text] = (version, end, try SavedAccount.adding(records, to: bytes, of: whole))
@@ -88,8 +90,11 @@ public struct MissedMoves: Sendable {
 
     /// Whether its name was released after it was saved.
     private func isReleased(_ account: SavedAccount) -> Bool {
-        let saved: WallTime = ReleaseMark(stored: account.value(at: account.whole.part(.released)))?.time ?? 0
-        return account.whole.user.map(releasedAt) ?? 0 > saved
+        account.whole.user.map(releasedAt) ?? 0 > Self.releasedAt(account)
+    }
+
+    private static func releasedAt(_ account: SavedAccount) -> WallTime {
+        ReleaseMark(stored: account.value(at: account.whole.part(.released)))?.time ?? 0
     }
 
     private func releasedAt(_ name: UserName) -> WallTime { releases[ReleaseMark.note(of: name)] ?? 0 }

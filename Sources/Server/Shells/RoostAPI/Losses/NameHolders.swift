@@ -15,8 +15,6 @@ package struct NameHolders: Sendable {
         var isNoted: Bool = false
         /// In a restored region: until when the account has surely had the name.
         var heldAt: WallTime?
-        /// In a restored region: whether a later holder has moved in, who may come from another region's backup.
-        package var hasMovedIn: Bool?
     }
 
     /// A name by which a region's lists mean somebody who has it no longer.
@@ -81,7 +79,6 @@ package struct NameHolders: Sendable {
         if account != nil, let backupAt {
             let created: [UInt8] = try await here.registers.perform(.read(Address(name).part(.created))).value()
             holder.heldAt = max(backupAt, holder.releasedAt ?? 0, AccountDirectory.time(created) ?? 0)
-            if holder.releasedAt != nil { holder.hasMovedIn = try await here.registers.homeMark(of: name) != nil }
         }
         return holder
     }

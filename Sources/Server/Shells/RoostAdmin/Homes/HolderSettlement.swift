@@ -68,10 +68,6 @@ struct HolderSettlement: Sendable {
                     for region in regions where (region.id == new.id) != (home.id == new.id) {
                         formers[region.id, default: []] += try await calls.ask(region, Self.compare, theirs)
                     }
-                    let movers: [NameHolders.Holder] = theirs.holders.filter { $0.hasMovedIn == true }
-                    guard home.id == new.id, !movers.isEmpty else { continue }
-                    let own: Comparison = Comparison(holders: movers, origin: theirs.origin)
-                    formers[new.id, default: []] += try await calls.ask(new, Self.compare, own)
                 }
                 next = page.next
             }
