@@ -1,13 +1,10 @@
 """Asia is lost after its backup. Europe has gone on, and its groups and people know more."""
 
 import base64
-import contextlib
 import json
 import os
 import re
 import resource
-import subprocess
-import time
 
 import pytest
 
@@ -18,31 +15,8 @@ from harness.waiting import wait_for
 from operators.restoring.case import admin, ask
 from push.device import Device, frame
 
-from .globe import PASSWORD, Globe, person, post, write
-
-
-def found(founder, *members):
-    body = {"name": "hens", "members": [member.name for member in members]}
-    return founder.request("POST", "/v1/groups", body)["group"]
-
-
-def members(device, group):
-    return sorted(member["user"] for member in device.request("GET", f"/v1/groups/{group}")["members"])
-
-
-def say(device, group, text):
-    device.send(group, body=base64.b64encode(text.encode()).decode())
-
-
-def read(socket, last):
-    """Acks all up to this text, and returns the messages by their texts."""
-    got = {}
-    while last not in got:
-        message = frame(socket, "message")
-        write(socket, ack={"device": message["device"], "stream": message["stream"], "upTo": message["n"]})
-        if "kind" not in message:
-            got[base64.b64decode(message["body"]).decode()] = message
-    return got
+from .globe import PASSWORD, person, post, write
+from .lost_region import Pair, found, members, read, say
 
 
 def counts(socket, group, messages, **awaited):
@@ -57,30 +31,7 @@ def counts(socket, group, messages, **awaited):
     return found
 
 
-class LostRegion(Globe):
-    def setUp(self):
-        self.europe, self.asia = (self.enterContext(self.cluster(place)).nodes[0] for place in (0, 1))
-        self.link(self.europe, self.asia, "asia", "--own-name", "europe")
-        wait_until_linked([self.europe, self.asia])
-        self.ada, self.bob = person(self.europe, "ada"), person(self.asia, "bob")
-
-    def back_up(self):
-        self.operate(self.asia, "backup", self.asia.folder / "backups")
-
-    def come_back(self, *words):
-        self.restore(self.asia)
-        printed = self.link(self.europe, self.asia, "asia", *words)
-        wait_until_linked([self.europe, self.asia])
-        return printed
-
-    def give_up(self):
-        self.asia.kill()
-        return self.operate(self.europe, "region", "unlink", "asia", "--yes")
-
-    def release(self, node, name):
-        for step in "delete", "release":
-            self.operate(node, "user", step, name, "--yes")
-
+class LostRegion(Pair):
     def talk_across_a_restore(self, group):
         with self.ada.session() as socket:
             write(socket, send={"to": group, "body": base64.b64encode(b"saved").decode()})
@@ -102,10 +53,6 @@ class LostRegion(Globe):
         self.assertLess(shown["lost"], 2)
         return got["later"], own["lost"]
 
-    def settle(self, group):
-        """Waits until the sequence would repeat no number."""
-        wait_for("all is finished", lambda: admin(self.europe, f"group?group={group}")["underWay"] == 0)
-
     def test_a_group_of_another_region_goes_on_and_tells_the_reader_what_is_lost(self):
         later, lost = self.talk_across_a_restore(found(self.ada, self.bob))
         self.assertEqual(later["lostFrom"], lost["n"])
@@ -121,8 +68,7 @@ class LostRegion(Globe):
         chats = "west", "east", "kim"
         with Chat(self.roost, self.folder, "eve", self.europe) as eve:
             with Chat(self.client, self.folder, "kim", self.asia) as kim:
-                wait_for("both have keys", lambda: all(
-                    isinstance(self.ada.request("GET", f"/v1/users/{name}/keys"), dict) for name in ("eve", "kim")))
+                self.wait_for_keys("eve", "kim")
                 eve.enter("/group west kim", "first")
                 kim.prints("first")
                 kim.enter("/group east eve", "second")
@@ -186,27 +132,6 @@ class LostRegion(Globe):
             self.move("asia")
         self.come_back()
         self.assertIn("Messages restored: 2.", self.terminal(self.asia, "recovery", "use", device="next", input=code))
-
-    @contextlib.contextmanager
-    def following(self, node=None):
-        """Backs a region up, by default asia, and saves the changes of the block."""
-        node = node or self.asia
-
-        def wait_until_saved():
-            # A slow report names too late a time.
-            for _ in range(2):
-                now = time.time() * 1000
-                wait_for("the changes are saved", lambda now=now: (
-                    admin(node, "overview").get("follower", {}).get("savedAtMs", 0) > now), 0.2)
-
-        words = "backup", node.folder / "backups", "--follow", "--pace", "100", "--data", node.folder / "data"
-        with subprocess.Popen([self.roost, *words]) as follower:
-            try:
-                wait_until_saved()
-                yield
-                wait_until_saved()
-            finally:
-                follower.kill()
 
     def test_the_lists_of_groups_and_people_agree_again(self):
         leaver, former = Device(self.europe), person(self.europe, "sam")
@@ -336,168 +261,6 @@ class LostRegion(Globe):
         self.link(self.europe, self.asia, "asia")
         self.assertEqual(post(self.asia, "users", name="mover", password=PASSWORD), "SIGN_UP_CLOSED")
 
-    def restore_with_movers(self):
-        """Returns the warnings of the restore. The link must list no loss."""
-        warnings = self.restore(self.asia, "--movers-from", self.europe.folder / "backups")
-        self.assertNotIn("lost accounts", self.link(self.europe, self.asia, "asia"))
-        wait_until_linked([self.europe, self.asia])
-        return warnings
-
-    def test_the_former_homes_backups_bring_back_who_has_moved_since_the_backup(self):
-        mover, earlier, _ = (person(self.europe, name) for name in ("mover", "earlier", "freed"))
-        group = found(self.ada, mover)
-        say(self.bob, "mover", "waiting")
-        self.operate(self.europe, "backup", self.europe.folder / "backups")
-        for name in "earlier", "freed":
-            self.operate(self.europe, "user", "move", name, "--region", "asia")
-        self.operate(self.asia, "user", "disable", "earlier")
-        self.release(self.asia, "freed")
-        self.back_up()
-        self.move("asia")
-        self.operate(self.europe, "backup", self.europe.folder / "backups")
-        self.assertIn("since the backup: mover. ", self.restore_with_movers())
-        self.assertEqual(earlier.request("GET", "/v1/me"), "ACCOUNT_DISABLED")
-        self.operate(self.asia, "user", "show", "freed", code=1)
-        self.assertEqual(self.home(self.europe, "mover"), "asia")
-        self.move("europe")
-        with mover.session() as socket:
-            read(socket, "waiting")
-        say(self.ada, group, "later")
-        with mover.session() as socket:
-            read(socket, "later")
-        self.assertEqual(members(mover, group), ["ada", "mover"])
-
-    def test_neither_a_former_holder_nor_a_contact_with_one_comes_back_with_the_movers(self):
-        mover, _, _ = (person(self.europe, name) for name in ("mover", "sam", "carol"))
-        for name in "ada", "carol":
-            mover.request("PUT", f"/v1/contacts/{name}")
-        self.operate(self.europe, "backup", self.europe.folder / "backups")
-        for name in "sam", "carol":
-            self.release(self.europe, name)
-            person(self.europe, name)
-        self.back_up()
-        for name in "mover", "sam":
-            self.operate(self.europe, "user", "move", name, "--region", "asia")
-        self.operate(self.europe, "backup", self.europe.folder / "now")
-        targets = [word for name in ("backups", "now") for word in ("--movers-from", self.europe.folder / name)]
-        self.assertIn("cannot be brought back: sam.", self.restore(self.asia, *targets))
-        self.assertIn("lost accounts: sam.", self.link(self.europe, self.asia, "asia"))
-        wait_until_linked([self.europe, self.asia])
-        contacts = str(mover.request("GET", "/v1/contacts"))
-        self.assertEqual(("'ada'" in contacts, "'carol'" in contacts), (True, False))
-
-    def test_a_mover_inherits_nothing_of_a_former_holder_from_the_restored_region(self):
-        person(self.europe, "mover")
-        self.bob.request("PUT", "/v1/contacts/mover")
-        self.back_up()
-        self.release(self.europe, "mover")
-        mover, backups = person(self.europe, "mover"), self.europe.folder / "backups"
-        self.operate(self.europe, "backup", backups)
-        self.move("asia")
-        self.operate(self.europe, "backup", backups)
-        self.assertIn("cannot be brought back: mover.", self.restore(self.asia, "--movers-from", backups))
-        self.assertIn("lost accounts: mover.", self.link(self.europe, self.asia, "asia"))
-        wait_until_linked([self.europe, self.asia])
-        self.assertEqual(mover.request("GET", "/v1/me"), "UNAUTHENTICATED")
-
-    def test_a_former_holder_who_comes_back_is_no_contact_of_a_mover(self):
-        self.back_up()
-        self.release(self.asia, "bob")
-        person(self.asia, "bob")
-        mover = person(self.europe, "mover")
-        for name in "ada", "bob":
-            mover.request("PUT", f"/v1/contacts/{name}")
-        self.operate(self.europe, "backup", self.europe.folder / "backups")
-        self.move("asia")
-        self.operate(self.europe, "backup", self.europe.folder / "backups")
-        self.restore_with_movers()
-        contacts = str(mover.request("GET", "/v1/contacts"))
-        self.assertEqual(("'ada'" in contacts, "'bob'" in contacts), (True, False))
-
-    def test_a_mover_does_not_take_the_place_of_a_former_holder_in_the_backup(self):
-        self.back_up()
-        self.release(self.asia, "bob")
-        person(self.asia, "bob")
-        self.operate(self.europe, "user", "move", "bob", "--region", "europe")
-        backups = self.europe.folder / "backups"
-        self.operate(self.europe, "backup", backups)
-        self.operate(self.europe, "user", "move", "bob", "--region", "asia")
-        self.operate(self.europe, "backup", backups)
-        self.assertIn("cannot be brought back: bob.", self.restore(self.asia, "--movers-from", backups))
-
-    def test_the_latest_state_of_a_mover_comes_back_also_after_a_second_loss(self):
-        mover, options = person(self.europe, "mover"), []
-
-        def save_europe(name):
-            self.operate(self.europe, "backup", self.europe.folder / name)
-            options.extend(["--movers-from", self.europe.folder / name])
-
-        self.back_up()
-        save_europe("early")
-        self.operate(self.europe, "user", "disable", "mover")
-        save_europe("late")
-        self.move("asia")
-        for attempt in "first", "second":
-            save_europe(attempt)
-            self.assertIn("since the backup: mover. ", self.restore(self.asia, *options))
-            self.assertNotIn("lost accounts", self.link(self.europe, self.asia, "asia"))
-            wait_until_linked([self.europe, self.asia])
-            self.assertEqual(mover.request("GET", "/v1/me"), "ACCOUNT_DISABLED")
-            del options[4:]
-
-    def test_a_search_for_movers_names_what_it_cannot_know_and_refuses_other_targets(self):
-        third, backups = self.enterContext(self.cluster(2)).nodes[0], self.europe.folder / "backups"
-        self.operate(third, "backup", third.folder / "backups")
-        self.operate(self.europe, "backup", backups)
-        self.back_up()
-        self.assertIn("No target says", self.restore(self.asia, "--movers-from", third.folder / "backups"))
-        for wrong in third, self.asia:
-            words = "--movers-from", backups, "--movers-from", wrong.folder / "backups"
-            refusal = self.operate(self.asia, "restore", self.asia.folder / "backups", *words, code=1)
-            self.assertIn("has no backups of another region of this service", refusal)
-        self.link(self.europe, self.asia, "asia")
-        wait_until_linked([self.europe, self.asia])
-        self.link(self.europe, third, "america")
-        self.operate(self.europe, "backup", backups)
-        self.assertIn("name its target too", self.restore(self.asia, "--movers-from", backups))
-        max(backups.rglob("*.pack")).unlink()
-        self.assertIn("is missing. Somebody who has moved may be", self.restore(self.asia, "--movers-from", backups))
-
-    def test_the_former_homes_follower_has_the_last_state_of_who_has_moved(self):
-        mover = person(self.europe, "mover")
-        say(self.bob, "mover", "waiting")
-        self.back_up()
-        with self.following(self.europe):
-            newcomer = person(self.europe, "newcomer")
-            self.operate(self.europe, "user", "disable", "ada")
-            for name in "ada", "mover", "newcomer":
-                self.operate(self.europe, "user", "move", name, "--region", "asia")
-        self.assertIn("since the backup: ada, mover, newcomer. ", self.restore_with_movers())
-        self.assertEqual(self.ada.request("GET", "/v1/me"), "ACCOUNT_DISABLED")
-        self.assertEqual(newcomer.request("GET", "/v1/me")["user"], "newcomer")
-        with mover.session() as socket:
-            read(socket, "waiting")
-
-    def test_a_sender_repeats_what_has_waited_for_a_mover_since_the_former_homes_backup(self):
-        with Chat(self.roost, self.folder, "amy", self.europe) as amy:
-            with Chat(self.roost, self.folder, "mover", self.europe) as mover:
-                wait_for("both have keys", lambda: all(
-                    isinstance(self.ada.request("GET", f"/v1/users/{name}/keys"), dict) for name in ("amy", "mover")))
-                amy.enter("/to mover", "first")
-                mover.prints("first")
-            self.operate(self.europe, "backup", self.europe.folder / "backups")
-            amy.enter("in no backup")
-            wait_for("its tick", lambda: re.search("✓ .*in no backup", amy.output.read_text()))
-            sent_at = time.time() * 1000
-            self.back_up()
-            self.move("asia")
-            self.operate(self.europe, "backup", self.europe.folder / "backups")
-            self.restore_with_movers()
-            # Senders also repeat the minute before that time, so the message alone would not show it.
-            self.assertLess(admin(self.asia, "overview")["backup"]["atMs"], sent_at)
-            with Chat(self.roost, self.folder, "mover", self.asia, registers=False) as mover:
-                mover.prints("in no backup")
-
     def test_nobody_signs_up_while_the_region_with_the_loss_cannot_be_asked(self):
         def is_told_to_retry():
             """Europe keeps its link, but accepts no connection for the question. Rarely, asia has one already."""
@@ -593,9 +356,6 @@ class LostRegion(Globe):
         node.start()
         node.wait_until_ready()
 
-    def move(self, region):
-        self.operate(self.europe, "user", "move", "mover", "--region", region)
-
     def emigrate(self):
         """Leaves an account, a contact and a waiting message in europe's log."""
         mover = person(self.europe, "mover")
@@ -614,12 +374,6 @@ class LostRegion(Globe):
         self.assertEqual(former.request("GET", "/v1/me"), "UNAUTHENTICATED")
         with later.session() as socket:
             self.assertEqual(list(read(socket, "for the later one")), ["for the later one"])
-
-    def add_africa(self):
-        africa = self.enterContext(self.cluster(2)).nodes[0]
-        self.link(self.europe, africa, "africa")
-        wait_until_linked([self.europe, self.asia, africa])
-        return africa
 
     def test_a_next_holder_who_moves_to_the_former_home_inherits_nothing_from_its_log(self):
         self.back_up()
@@ -703,6 +457,78 @@ class LostRegion(Globe):
         wait_until_linked([self.europe, self.asia, africa])
         self.assertEqual(self.bob.request("GET", "/v1/contacts")["contacts"], [])
         self.assertEqual(members(self.bob, east), ["bob"])
+
+    def test_a_name_that_is_given_back_inherits_nothing_of_the_holder_before_the_lost_one(self):
+        admin(self.asia, "sign-up", {"usersInvite": True})
+        former, inviter = person(self.europe, "mover"), person(self.europe, "inviter")
+        east = found(self.bob, self.ada, former)
+        for name in "ada", "mover":
+            self.bob.request("PUT", f"/v1/contacts/{name}")
+        inviter.node = self.asia
+        code = inviter.request("POST", "/v1/invitations")["code"]
+        self.back_up()
+        for name in "mover", "inviter":
+            self.release(self.europe, name)
+            person(self.europe, name)
+            self.operate(self.europe, "user", "move", name, "--region", "asia")
+        self.ada.request("PUT", "/v1/contacts/mover")
+        self.assertIn("lost accounts: inviter, mover.", self.come_back())
+        self.give_back("inviter", "mover")
+        self.assertEqual(self.bob.request("GET", "/v1/contacts")["contacts"], ["ada"])
+        self.assertEqual(members(self.bob, east), ["ada", "bob"])
+        self.assertEqual(post(self.asia, "sign-up/invitation", code=code), "BAD_INVITATION")
+        self.assertEqual(self.ada.request("GET", "/v1/contacts")["contacts"], ["mover"])
+
+    def test_a_restored_region_forgets_the_former_holders_of_a_region_that_was_given_up(self):
+        africa, names = self.add_africa(), ("early", "late")
+        east = found(self.bob, self.ada, *(person(africa, name) for name in names))
+        for name in names:
+            self.bob.request("PUT", f"/v1/contacts/{name}")
+        self.back_up()
+        for name in names:
+            self.release(africa, name)
+            person(africa, name)
+            self.ada.request("PUT", f"/v1/contacts/{name}")
+        africa.kill()
+        self.asia.kill()
+        self.operate(self.europe, "region", "unlink", "africa", "asia", "--yes")
+        self.give_back("early")
+        self.come_back()
+        self.give_back("late")
+        self.assertEqual(self.bob.request("GET", "/v1/contacts")["contacts"], [])
+        self.assertEqual(members(self.bob, east), ["ada", "bob"])
+        self.assertEqual(self.ada.request("GET", "/v1/contacts")["contacts"], ["early", "late"])
+
+    def test_a_next_holder_keeps_what_is_rightful_if_the_release_was_lost_with_its_region(self):
+        self.back_up()
+        person(self.asia, "sam")
+        self.release(self.asia, "sam")
+        self.come_back()
+        east = found(self.bob, person(self.europe, "sam"))
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        self.restore(self.europe)
+        self.link(self.asia, self.europe, "europe")
+        wait_until_linked([self.europe, self.asia])
+        self.assertEqual(members(self.bob, east), ["bob", "sam"])
+
+    def test_a_name_that_a_lone_region_gives_back_inherits_nothing_of_an_earlier_backup(self):
+        africa = self.add_africa()
+        east = found(self.bob, self.ada, person(africa, "sam"))
+        self.back_up()
+        self.release(africa, "sam")
+        found(self.ada, person(africa, "sam"))
+        self.operate(self.europe, "backup", self.europe.folder / "backups")
+        africa.kill()
+        self.restore(self.asia)
+        self.restore(self.europe, "--alone")
+        self.give_back("sam")
+        self.link(self.europe, self.asia, "asia", "--own-name", "europe")
+        wait_until_linked([self.europe, self.asia])
+        self.assertEqual(members(self.bob, east), ["ada", "bob"])
+
+    def give_back(self, *names):
+        for name in names:
+            self.operate(self.europe, "user", "add", name, "--password", PASSWORD)
 
     def test_a_link_drops_nobody_for_a_namesake_unless_it_is_told_to(self):
         west = found(self.ada, self.bob)

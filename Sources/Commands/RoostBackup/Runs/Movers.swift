@@ -20,8 +20,6 @@ public struct Movers: Sendable {
     private let replay: ChangeReplay?
     private var moves: MissedMoves
     private var knownClusters: Set<ClusterID>
-    /// Those that were found, each with the time of the backup and that of its last changes.
-    public private(set) var found: [String: (backupAt: WallTime, savedAt: WallTime)] = [:]
     /// Why it may have missed somebody, or a later state.
     public private(set) var doubts: Set<String> = []
 
@@ -31,13 +29,14 @@ public struct Movers: Sendable {
         moves = MissedMoves(into: knownClusters, upTo: replay?.savedAt ?? index.time)
     }
 
+    /// By user.
+    public var found: [String: MissedMoves.Mover] { moves.found }
+
     /// Those whom no backup has.
     public var missing: [String] { moves.names.subtracting(found.keys).sorted() }
 
     /// Senders must repeat their messages from this time on.
     public var oldestAt: WallTime? { found.values.map(\.backupAt).min() }
-
-    var accounts: [String: [UInt8]] { moves.accounts }
 
     /// Finds who has left another region. Returns `nil` if no backup is usable.
     public mutating func note(in archive: BackupArchive, _ saved: ChangeArchive, reading key: Address) async throws
@@ -96,7 +95,6 @@ public struct Movers: Sendable {
                     if try base.map({ try MissedMoves.isFragment(bytes, of: $0) }) ?? lacksNames {
                         skipped.insert(name)
                     } else if try moves.take(former: bytes, from: former.time, upTo: end) {
-                        found[name] = (former.time, end)
                         wanted.remove(name)
                     }
                 }

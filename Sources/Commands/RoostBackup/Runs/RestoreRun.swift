@@ -152,8 +152,8 @@ public struct RestoreRun: Sendable {
         let index: BackupIndex = salvage.index
         let hasLoss: Bool = gaps.isEmpty && !leavesDataBehind ? try await inheritsLoss(index) : true
         try await cluster.beginRestore(of: facts, backupAt: time(of: index))
-        var update = AccountUpdate(
-            changes: replay?.changes ?? RegisterChanges(), movers: movers?.accounts ?? [:], counts: index.counts)
+        let moved: [String: [UInt8]] = movers?.found.mapValues(\.bytes) ?? [:]
+        var update = AccountUpdate(changes: replay?.changes ?? RegisterChanges(), movers: moved, counts: index.counts)
         do {
             try await withThrowingTaskGroup(of: Int.self) { group in
                 var writes = Writes(observer: observer, total: index.packs.reduce(0) { $0 + $1.currentBytes })
@@ -195,15 +195,9 @@ public struct RestoreRun: Sendable {
         _ group: inout ThrowingTaskGroup<Int, any Error>
     ) async throws {
         for pack in index.packs {
-            var saved: [(entry: PackEntry, bytes: [UInt8])] = []
-            if damaged.contains(pack.name) {
-                for entry in try await archive.table(of: pack, key: index.key)
-                where entry.key.kind == .account && pack.isCurrent(entry) {
-                    saved.append((entry, try await archive.content(of: entry, in: pack, key: index.key)))
-                }
-            } else {
-                saved = try await archive.accounts(in: pack, key: index.key) { _ in true }
-            }
+            let saved: [(entry: PackEntry, bytes: [UInt8])] = try await archive.accounts(
+                in: pack, key: index.key, isDamaged: damaged.contains(pack.name)
+            ) { _ in true }
             try await restore(saved.map { try update.apply(to: $0.bytes, of: $0.entry) }, &writes, &group)
         }
     }

@@ -190,14 +190,20 @@ public struct BackupArchive: Sendable {
     }
 
     /// The current accounts of a pack that have one of the wanted names. Without any, it reads only the table.
-    func accounts(in pack: Pack, key: MasterKey?, named isWanted: (String) -> Bool) async throws
-        -> [(entry: PackEntry, bytes: [UInt8])]
+    /// A damaged pack is read entry by entry.
+    func accounts(in pack: Pack, key: MasterKey?, isDamaged: Bool = false, named isWanted: (String) -> Bool)
+        async throws -> [(entry: PackEntry, bytes: [UInt8])]
     {
         func counts(_ entry: PackEntry) -> Bool {
             entry.key.kind == .account && pack.isCurrent(entry) && isWanted(entry.key.name)
         }
-        guard try await table(of: pack, key: key).contains(where: counts) else { return [] }
-        return try contents(of: pack, file: try await file(of: pack), key: key).filter { counts($0.entry) }
+        let entries: [PackEntry] = try await table(of: pack, key: key).filter(counts)
+        guard isDamaged || entries.isEmpty else {
+            return try contents(of: pack, file: try await file(of: pack), key: key).filter { counts($0.entry) }
+        }
+        var saved: [(entry: PackEntry, bytes: [UInt8])] = []
+        for entry in entries { saved.append((entry, try await content(of: entry, in: pack, key: key))) }
+        return saved
     }
 
     /// All entries of a pack, current or not, with their contents.

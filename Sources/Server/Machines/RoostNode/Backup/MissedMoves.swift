@@ -7,6 +7,17 @@ import RoostServerCore
 /// The users who have moved into a region too late for its backup. It is given encoded ``SavedAccount``s in three
 /// passes: the latest of the other regions, those of this region, and earlier ones of the other regions.
 public struct MissedMoves: Sendable {
+    /// An account from a former home.
+    public struct Mover: Sendable {
+        /// The time of that home's backup.
+        public let backupAt: WallTime
+        /// That of its last changes.
+        public let savedAt: WallTime
+        /// Its encoding, at home in this region.
+        public let bytes: [UInt8]
+        fileprivate let version: UInt64
+    }
+
     /// A release takes some time, and the regions' clocks differ.
     private static let slack: TimeSpan = .seconds(60)
 
@@ -17,7 +28,8 @@ public struct MissedMoves: Sendable {
     private var marks: [String: HomeMark] = [:]
     /// By ``ReleaseMark/note(of:)``.
     private var releases: [Address: WallTime] = [:]
-    private var found: [String: (version: UInt64, savedAt: WallTime, bytes: [UInt8])] = [:]
+    /// By user.
+    public private(set) var found: [String: Mover] = [:]
 
     /// Begins the search for a region whose backup and changes reach up to `time`.
     public init(into ids: Set<ClusterID>, upTo time: WallTime) { (self.ids, restoredUpTo) = (ids, time) }
@@ -27,9 +39,6 @@ public struct MissedMoves: Sendable {
 
     /// The regions for which users have left.
     public var targets: Set<ClusterID> { Set(marks.values.filter(Self.hasLeft).map(\.region)) }
-
-    /// The encoded accounts that were found, each at home in this region.
-    public var accounts: [String: [UInt8]] { found.mapValues(\.bytes) }
 
     /// Notes a move or the release of a name.
     public mutating func note(abroad bytes: [UInt8]) throws(ByteReaderError) {
@@ -79,7 +88,8 @@ public struct MissedMoves: Sendable {
             for other in people.named where releasedAt(other) > since { people.forget(other) }
             records.append(Self.setting(.people, to: people.encode(), in: account))
         }
-        found[whole.text] = (version, end, try SavedAccount.adding(records, to: bytes, of: whole))
+        let moved: [UInt8] = try SavedAccount.adding(records, to: bytes, of: whole)
+        found[whole.text] = Mover(backupAt: time, savedAt: end, bytes: moved, version: version)
         return true
     }
 

@@ -73,8 +73,7 @@ public final class LostNameSearch: Sendable {
         let (wholes, next): ([Address], Int?) = try await walk.page(at: cursor)
         var found: [[Mention]] = try await wholes.mapSideBySide { try await self.mentions(in: $0) }
         if cursor == 0 {
-            let invitations: [InvitationStore.Listed] = try await InvitationStore(registers: groups.registers).all()
-            let inviters: [UserName] = invitations.compactMap { $0.invitation.inviter.flatMap { UserName($0) } }
+            let inviters: [UserName] = try await InvitationStore(registers: groups.registers).inviters()
             found.append(try await mentions(of: inviters, by: nil))
         }
         return Page(mentions: found.flatMap { $0 }, next: next)

@@ -22,7 +22,7 @@ package struct NameHolders: Sendable {
         let name: String
         /// A deleted account stays a contact until its name is released.
         var staysContact: Bool = false
-        var releasedAt: WallTime?
+        package var releasedAt: WallTime?
 
         package init(name: String) { self.name = name }
     }

@@ -110,12 +110,25 @@ extension AccountAccess {
 
     /// The same for a name without an account. It needs all regions, as a sign-up does.
     func releaseTime(ofFree name: UserName) async throws(Denial) -> WallTime? {
+        [try await markedRelease(of: name), try await notedRelease(of: name)].compactMap { $0 }.max()
+    }
+
+    /// By the name's own mark, which goes with each move, and can be lost with a region.
+    func markedRelease(of name: UserName) async throws(Denial) -> WallTime? {
+        try await latest { region in
+            try await region.isFenced(name) ? nil : AccountAccess(registers: region).releaseTime(of: name)
+        }
+    }
+
+    func notedRelease(of name: UserName) async throws(Denial) -> WallTime? {
+        try await latest { try await $0.releaseTime(at: ReleaseMark.note(of: name)) }
+    }
+
+    private func latest(_ time: @escaping @Sendable (any RegisterService) async throws -> WallTime?)
+        async throws(Denial) -> WallTime?
+    {
         do {
-            let times: [WallTime?] = try await registers.everywhere.mapSideBySide { region in
-                guard try await !region.isFenced(name) else { return nil }
-                return try await AccountAccess(registers: region).releaseTime(of: name)
-            }
-            return times.compactMap { $0 }.max()
+            return try await registers.everywhere.mapSideBySide(time).compactMap { $0 }.max()
         } catch {
             throw error as? Denial ?? .internalError
         }

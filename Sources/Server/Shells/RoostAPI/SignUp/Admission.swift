@@ -167,10 +167,7 @@ public struct Admission: Sendable {
     }
 
     private func store(_ account: Account) async throws(Denial) {
-        // The former holder may have lived in another region than the next one.
-        if !registers.otherRegions.isEmpty, let released = try await access.releaseTime(ofFree: account.name) {
-            try await date(.released, of: account.name, at: released)
-        }
+        try await dateRelease(of: account.name)
         do throws(Denial) {
             try await access.change(account.name, .create(account))
         } catch {
@@ -179,6 +176,22 @@ public struct Admission: Sendable {
             else { throw error }
         }
         await onCreated(account.name)
+    }
+
+    /// The former holder may have lived in another region than the next one, or in one that is lost.
+    private func dateRelease(of name: UserName) async throws(Denial) {
+        let marked: WallTime? = registers.otherRegions.isEmpty ? nil : try await access.markedRelease(of: name)
+        guard let noted = try await access.notedRelease(of: name), noted > marked ?? 0 else {
+            if let marked { try await date(.released, of: name, at: marked) }
+            return
+        }
+        do {
+            // A restored region has got the note only if it listed the name.
+            try await registers.noteRelease(of: name, at: noted)
+        } catch {
+            throw .unavailable
+        }
+        try await date(.released, of: name, at: noted)
     }
 
     /// Writes a time into the next home of a free name, so that no account exists without it. A rival that claims the

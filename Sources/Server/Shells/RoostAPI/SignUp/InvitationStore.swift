@@ -74,6 +74,10 @@ struct InvitationStore: Sendable {
         try await read(try await entries(InvitationStore.listKey(of: inviter)).filter { $0.inviter == inviter })
     }
 
+    func inviters() async throws -> [UserName] {
+        try await all().compactMap { $0.invitation.inviter.flatMap { UserName($0) } }
+    }
+
     /// A user's invitations in all regions that answer. Each stays in the region where it was made.
     func allInRegions(of inviter: String?) async throws -> [Listed] {
         let abroad: [[Listed]] = try await registers.abroad.mapSideBySide { region in

@@ -10,7 +10,13 @@ struct HolderSettlement: Sendable {
 
     private struct Page: Codable, Sendable {
         let holders: [NameHolders.Holder]
+        var notes: [ReleaseNotes.Note] = []
         let next: Int?
+    }
+
+    private struct Search: Codable, Sendable {
+        let notes: [ReleaseNotes.Note]
+        let cursor: Int
     }
 
     private struct Comparison: Codable, Sendable {
@@ -25,6 +31,7 @@ struct HolderSettlement: Sendable {
     }
 
     private static let list = Topic<Int, Page>("holders", .json, .json, timeout: .seconds(120))
+    private static let search = Topic<Search, Page>("noted-holders", .json, .json, timeout: .seconds(120))
     private static let taken = Topic<[String], [String]>("taken-names", .json, .json, timeout: .seconds(120))
     private static let compare = Topic<Comparison, [Former]>("former-holders", .json, .json, timeout: .seconds(120))
     private static let remove = Topic<Removal, Int?>("remove-holders", .json, .json, timeout: .seconds(120))
@@ -41,8 +48,10 @@ struct HolderSettlement: Sendable {
         (self.accounts, self.control) = (accounts, control)
         calls.answer(Self.list) { [self] cursor in
             let (wholes, next): ([Address], Int?) = try await accounts.walk().page(at: cursor)
-            return Page(holders: try await names().holders(in: wholes), next: next)
+            let notes: [ReleaseNotes.Note] = try await ReleaseNotes(registers: registers).notes(in: wholes)
+            return Page(holders: try await names().holders(in: wholes), notes: notes, next: next)
         }
+        calls.answer(Self.search) { [self] in try await carryOut($0) }
         calls.answer(Self.taken) { [self] in try await names().taken(among: $0) }
         calls.answer(Self.compare) { [self] theirs in
             let record: EpochRecord = try await control.ring()
@@ -60,19 +69,28 @@ struct HolderSettlement: Sendable {
     func settle(_ new: Region, among regions: [Region]) async throws {
         var formers: [ClusterID: [Former]] = [:]
         for home in regions {
-            var next: Int? = 0
-            while let cursor = next {
-                let page: Page = try await calls.ask(home, Self.list, cursor)
-                for part in Self.parts(of: page.holders) {
+            let others: [Region] = regions.filter { ($0.id == new.id) != (home.id == new.id) }
+            func compare(_ holders: [NameHolders.Holder], in others: [Region]) async throws {
+                for part in Self.parts(of: holders) {
                     let theirs = Comparison(holders: try await present(part, in: regions), origin: "\(home.origin)")
-                    for region in regions where (region.id == new.id) != (home.id == new.id) {
+                    for region in others {
                         formers[region.id, default: []] += try await calls.ask(region, Self.compare, theirs)
                     }
                 }
-                next = page.next
             }
+            var notes: [ReleaseNotes.Note] = []
+            var next: Int? = 0
+            while let cursor = next {
+                let page: Page = try await calls.ask(home, Self.list, cursor)
+                try await compare(page.holders, in: others)
+                (notes, next) = (notes + page.notes, page.next)
+            }
+            for region in others { try await compare(try await holders(of: notes, listedIn: region), in: [region]) }
         }
-        for region in regions { try await remove(formers[region.id] ?? [], from: region) }
+        for region in regions {
+            // The region's note keeps the last time that it is given.
+            try await remove(formers[region.id]?.sorted { $0.releasedAt ?? 0 < $1.releasedAt ?? 0 } ?? [], from: region)
+        }
     }
 
     /// Takes these names out of a region's groups and contacts.
@@ -89,6 +107,19 @@ struct HolderSettlement: Sendable {
         stride(from: 0, to: items.count, by: namesMax).map { Array(items[$0...].prefix(namesMax)) }
     }
 
+    private func holders(of notes: [ReleaseNotes.Note], listedIn region: Region) async throws -> [NameHolders.Holder] {
+        var found: [String: NameHolders.Holder] = [:]
+        for part in Self.parts(of: notes) {
+            var next: Int? = 0
+            while let cursor = next {
+                let page: Page = try await calls.ask(region, Self.search, Search(notes: part, cursor: cursor))
+                for holder in page.holders { found[holder.name] = holder }
+                next = page.next
+            }
+        }
+        return Array(found.values)
+    }
+
     /// The release of a namesake says nothing about the account that another region has.
     private func present(_ holders: [NameHolders.Holder], in regions: [Region]) async throws -> [NameHolders.Holder] {
         var free = Set<String>(holders.filter(\.isFree).map(\.name))
@@ -99,8 +130,19 @@ struct HolderSettlement: Sendable {
     }
 
     private func names() async throws -> NameHolders {
-        let restoration: Restoration? = try await control.ring().restoration
-        return NameHolders(registers: registers, backupAt: restoration?.isRewind == true ? nil : restoration?.backupAt)
+        NameHolders(registers: registers, backupAt: try await backupAt())
+    }
+
+    private func backupAt() async throws -> WallTime? {
+        try await control.ring().restoration.flatMap { $0.isRewind ? nil : $0.backupAt }
+    }
+
+    private func carryOut(_ search: Search) async throws -> Page {
+        guard let backupAt = try await backupAt() else { return Page(holders: [], next: nil) }
+        let (wholes, next): ([Address], Int?) = try await accounts.walk().page(at: search.cursor)
+        let found: [NameHolders.Holder]? = try await ReleaseNotes(registers: registers)
+            .holders(of: search.notes, after: backupAt, listedIn: wholes, withInviters: search.cursor == 0)
+        return Page(holders: found ?? [], next: found == nil ? nil : next)
     }
 
     private func carryOut(_ removal: Removal) async throws -> Int? {
