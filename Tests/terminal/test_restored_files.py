@@ -4,6 +4,7 @@ import hashlib
 
 import pytest
 
+from harness import build
 from harness.waiting import wait_for
 from operators.restoring.case import admin
 from terminal.test_kept_files import Family, execute, find, leave, number_of
@@ -79,6 +80,20 @@ def test_a_deletion_counts_in_a_recovery_although_its_device_never_had_the_messa
     assert {b"Kept", b"Later", b"Regretted"} - texts == {b"Regretted"}
 
 
+def test_stored_deletions_without_a_message_count_in_a_recovery(family):
+    alice = family.join("alice", "/to alice", "Regretted", "Spam", "Kept")
+    wait_for("their ids", lambda: execute(family, "alice", "SELECT count(hash) FROM message WHERE status") == [(3,)])
+    leave(alice)
+    inserts = (build.ROOT / "Tests/released/records/lasting-deletions").read_text().splitlines()
+    for insert, text in zip(inserts, [b"Regretted", b"Spam"], strict=True):
+        [place] = execute(family, "alice", insert.replace(";", " RETURNING target, conversation, author, time"))
+        sql = "UPDATE message SET hash = ?, conversation = ?, author = ?, time = ? WHERE text = ?"
+        execute(family, "alice", sql, *place, text)
+    code = family.run("alice", "recovery", "new").splitlines()[0]
+    family.run("alice-new", "recovery", "use", typed=code)
+    assert execute(family, "alice-new", "SELECT text FROM message WHERE text IS NOT NULL") == [(b"Kept",)]
+
+
 @pytest.mark.parametrize("name", [f"x'{'00' * 8}{LINE}'", "NULL"], ids=["swift", "browser"])
 def test_a_line_of_the_first_release_comes_back_once(family, name):
     old = family.join("alice", "/to alice", "Early")
@@ -86,6 +101,7 @@ def test_a_line_of_the_first_release_comes_back_once(family, name):
     leave(old)
     # Such a line has no payload, and perhaps no id.
     execute(family, "alice", f"UPDATE message SET hash = {name}")
+    execute(family, "alice", "DELETE FROM setting WHERE name = 'renewedLineIDs'")
     old = family.chat("alice", registers=False)
     new = family.link("alice-new", old)
     old.enter(find(old, r"(/copy-chats \d+)\n"))

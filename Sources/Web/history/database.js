@@ -302,6 +302,8 @@ export class Database {
         if (ended.length + early.length === 0) return { entries: [], gone: [], chats: [] };
         return this.change(async (changes, transaction) => {
             for (const key of early) await changes.expireRecord(key, nowMs);
+            // Only the keys of changes are texts.
+            if (early.some((key) => typeof key === "string")) await changes.messages.limitLasting();
             // A receipt may have come since.
             for (const entry of await result(transaction.objectStore("entries").index("endsAtMs").getAll(range))) {
                 await changes.expire(entry);

@@ -16,7 +16,7 @@ import { isBarred, isOpenToMembers } from "./writers.js";
 /** How many changes wait for one message. */
 const earlyMax = 200;
 const earlyLifetimeS = 14 * 24 * 3600;
-/** For how many messages deletions wait longer. Their ends are beyond `neverMs`, the oldest first. */
+/** How many deletions wait longer. Their ends are beyond `neverMs`. */
 const [lastingMax, neverMs] = [2000, 2 ** 52];
 /** The types that wait for a page, as chores. */
 const notes = ["transfer", "transfer report", "wanted files", "supplied files"];
@@ -92,14 +92,19 @@ export class Messages {
     async endEarly(key) {
         /** @type {Message[]} */
         const waited = (await result(this.#payloads.get(key)))?.changes ?? [];
-        const changes = waited.filter(({ content }) => content.type === "deletion")
-            .filter((one, i, all) => all.findIndex(({ author }) => author === one.author) === i);
-        this.#payloads.delete(key);
-        if (changes.length === 0) return;
-        this.#payloads.put({ changes, endsAtMs: neverMs + changes[0].atMs }, key);
-        const [ends, lasting] = [this.#payloads.index("endsAtMs"), IDBKeyRange.bound(neverMs, 2 * neverMs)];
-        const oldest = await result(ends.count(lasting)) > lastingMax && await result(ends.getKey(lasting));
-        if (oldest) this.#payloads.delete(oldest);
+        const changes = waited.filter(({ content }) => content.type === "deletion");
+        if (changes.length === 0) this.#payloads.delete(key);
+        else this.#payloads.put({ changes, endsAtMs: neverMs + changes[0].atMs }, key);
+    }
+
+    async limitLasting() {
+        /** @type {{ changes: Message[] }[]} */
+        const all = await result(this.#payloads.index("endsAtMs").getAll(IDBKeyRange.bound(neverMs, 2 * neverMs)));
+        const times = all.flatMap(({ changes }) => changes.map(({ atMs }) => atMs)).sort((a, b) => b - a);
+        for (const { changes } of all) {
+            const isOld = changes.every(({ atMs }) => atMs <= times[lastingMax]);
+            if (isOld) this.#payloads.delete(`${changes[0].chat} ${toBase64(changes[0].content.about)}`);
+        }
     }
 
     /** @param {Message} message Whether it has no line, and a later one of its author has. The account had it then. */

@@ -48,10 +48,12 @@ struct BackupRecordTests {
     @Test func `the first head with deletions opens`() throws {
         let file = URL(fileURLWithPath: #filePath).appending(path: "../../../released/records/backup-deletions")
         let head = try JSONDecoder().decode(BackupFormat.Head.self, from: Data(contentsOf: file.standardized))
-        let json = #"[{"id": "AAAAAAAAAAAAAAAAAAAACg==", "chat": "jonas", "author": "jonas", "atMs": 10}]"#
+        let json: String = #"""
+            [{"id": "DMbgPwoxFzptau5EgySjiA==", "chat": "~f7d3f8f2aec8707d", "author": "jonas", "atMs": 1799178085531}]
+            """#
         let records = try JSONDecoder().decode([BackupFormat.Record].self, from: Data(json.utf8))
-        let left = try JSONEncoder().encode(UnmetDeletion.apply(head.deletions ?? [], to: records))
-        #expect(String(decoding: left, as: UTF8.self) == #"[{"id":"AAAAAAAAAAAAAAAAAAAACg=="}]"#)
+        let left = try JSONEncoder().encode(UnmetDeletion.apply(head.deletions ?? [], to: [records]))
+        #expect(String(decoding: left, as: UTF8.self) == #"[[{"id":"DMbgPwoxFzptau5EgySjiA=="}]]"#)
     }
 
     @Test func `backups are joined as the vectors say`() {

@@ -108,6 +108,15 @@ struct TransferredRecordTests {
         }
     }
 
+    @Test func `the stored ids of lines are renewed only once`() throws {
+        let hash: MessageID = MessageID(unencrypted: Array("line 0".utf8))
+        try new.run(LineIDs.renew(in:))
+        try new.receive(.text("egg"), hash: hash)
+        try new.run(LineIDs.renew(in:))
+        let saved: Records = try new.run { try BackupRecords($0).page(after: 0).compactMap(\.record) }
+        #expect(saved.map(\.id) == [Data(hash.bytes)])
+    }
+
     @Test(arguments: [("bob", nil, true), ("carol", "bob", true), ("carol", nil, false)] as [(String, String?, Bool)])
     func `a deletion counts in a recovery although its device never had the message`(
         sender: String, named: String?, counts: Bool
@@ -124,7 +133,7 @@ struct TransferredRecordTests {
         try later.run { try $0.removeExpired() }
         let deletions: [UnmetDeletion]? = try later.run(UnmetDeletion.all)
         let saved: Records = try records()
-        try new.run { try UnmetDeletion.apply(deletions ?? [], to: saved).forEach(BackupRecords($0).restore) }
+        try new.run { try UnmetDeletion.apply(deletions ?? [], to: [saved])[0].forEach(BackupRecords($0).restore) }
         #expect(try new.texts() == (counts ? [] : ["spam"]))
         try later.run { _ = try BackupRecords($0).takeOver(saved, undeleting: false) }
         #expect(try later.texts().contains("spam") == !counts)
@@ -142,6 +151,23 @@ struct TransferredRecordTests {
         let saved: Records = try records()
         try new.run { _ = try BackupRecords($0).takeOver(saved, undeleting: isEarlier) }
         #expect(try new.texts().last == (isBack ? "regretted" : "this message was deleted"))
+    }
+
+    @Test(arguments: ["alice", "carol"], ["alice", "bob"])
+    func `earlier versions obey the waiting deletion of another admin, but not an own one`(
+        admin: String, author: String
+    ) throws {
+        let hash: MessageID = try old.receive(.text("spam"), from: author, in: TestHistory.group)
+        try new.receive(.deletion(hash, author: author), from: admin, in: TestHistory.group)
+        try new.run { history in
+            for claim in try AdminDeletions(history).claims() {
+                try AdminDeletions(history).decide(claim, admins: [admin])
+            }
+        }
+        #expect(try new.run(UnmetDeletion.all)?.count == 1)
+        let saved: Records = try records()
+        try new.run { _ = try BackupRecords($0).takeOver(saved, undeleting: true) }
+        #expect(try new.texts() == [admin == "alice" ? "spam" : "this message was deleted by an admin"])
     }
 
     @Test func `a message that is here is deleted, also if its line was once removed`() throws {

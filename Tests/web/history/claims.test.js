@@ -13,6 +13,7 @@ import { Database } from "../../../Sources/Web/history/database.js";
 import { Intake } from "../../../Sources/Web/history/intake.js";
 import { withTimedIds } from "../../../Sources/Web/history/numbered.js";
 import { deleteAsAdmin } from "../../../Sources/Web/history/outgoing.js";
+import { result } from "../../../Sources/Web/history/transaction.js";
 import { choicesOf, savedOf, takeChoices } from "../../../Sources/Web/history/transfer.js";
 import { merge, mergeOldest } from "../../../Sources/Web/recovery/format.js";
 import { checkHead } from "../../../Sources/Web/recovery/shapes.js";
@@ -54,6 +55,13 @@ const keys = createDevice(user, 7n, systemRandomness);
 /** @template T @param {T[]} all @returns {T[][]} */
 const orders = (all) => (all.length < 2 ? [all]
     : all.flatMap((one) => orders(all.filter((other) => other !== one)).map((rest) => [one, ...rest])));
+
+/** @param {string} name */
+async function sample(name) {
+    const json = await (await fetch(new URL(`../../released/records/${name}`, import.meta.url))).text();
+    return JSON.parse(json, (_, value) =>
+        (value?.bytes ? fromBase64(value.bytes) : value?.bigint ? BigInt(value.bigint) : value));
+}
 
 class Reader {
     /** @type {string[] | string} The admins whom the nodes show, or their error. */
@@ -128,6 +136,13 @@ class Reader {
 
     async saved() {
         return (await this.database.entries(group)).flatMap((entry) => savedOf(entry) ?? []);
+    }
+
+    /** @param {string} name */
+    async plant(name) {
+        for (const [table, value, key] of await sample(name)) {
+            await this.database.write(table, (store) => store.put(value, key));
+        }
     }
 }
 
@@ -352,8 +367,6 @@ if (globalThis.indexedDB) {
 
     test("a deletion counts in a recovery although its device lacks the message", async () => {
         const records = await onDevice((reader) => reader.take(text()).then(() => reader.saved()));
-        const sample = new URL("../../released/records/backup-deletions", import.meta.url);
-        const [first] = checkHead(await (await fetch(sample)).json()).deletions ?? [];
         const clear = (/** @type {Reader} */ reader) =>
             reader.take(text()).then(() => clearChat(reader.database, group));
         /** @type {[(reader: Reader) => Promise<unknown>, string[]][]} */
@@ -369,7 +382,6 @@ if (globalThis.indexedDB) {
                 await reader.database.removeEnded(Date.now() + 60 * 24 * hour);
                 return unmetDeletions(reader.database);
             });
-            if (i === 0) same(deletions, [{ ...first, chat: group }]);
             await onDevice(async (reader) => {
                 await reader.restore(merge(afterDeletions([{ records: [], deletions }, { records }])), "backup");
                 same(await reader.lines(), lines, `Case ${i}`);
@@ -389,6 +401,46 @@ if (globalThis.indexedDB) {
         }
     });
 
+    test("earlier versions obey the waiting deletion of another admin, but not an own one", async () => {
+        const records = await onDevice((reader) => reader.take(text()).then(() => reader.saved()));
+        const byThief = [event(30, "demoted", "ada", user), byAdmin(19, { author: user })];
+        /** @type {[any[], string][]} */
+        const cases = [[byThief, "Egg 10"], [[byAdmin()], "by admin"], [[...byThief, byAdmin()], "by admin"]];
+        for (const [i, [updates, line]] of cases.entries()) {
+            await onDevice(async (reader) => {
+                await reader.takeEach(updates);
+                await reader.database.removeEnded(Date.now() + 60 * 24 * hour);
+                same((await unmetDeletions(reader.database))?.[0].author, "jonas");
+                await reader.restore(records, "backup", {}, true);
+                same(await reader.lines(), [line], `Case ${i}`);
+            });
+        }
+    });
+
+    test("the latest 2,000 deletions without a message stay, also if several name one", () =>
+        onDevice(async ({ database }) => {
+            const deletion = (/** @type {number} */ atMs) =>
+                message(atMs, `member${atMs % 10}`, { type: "deletion", about: idOf(Math.floor(atMs / 10)) });
+            await database.save(new Map(), /** @type {any[]} */ (run(1000, 2030).map(deletion)));
+            await database.removeEnded(Date.now() + 60 * 24 * hour);
+            const kept = await database.read("payloads", (payloads) => result(payloads.index("endsAtMs").getAll()));
+            const times = kept.flatMap(({ changes }) => changes).map(({ atMs }) => atMs);
+            same([times.length, Math.min(...times)], [2000, 1030]);
+        }));
+
+    test("stored deletions without a message open, and so does their head", () => onDevice(async (reader) => {
+        const [record] = await reader.take(text()).then(() => reader.saved());
+        await reader.plant("browser-deletions");
+        await reader.database.removeEnded(Date.UTC(2100, 0));
+        const { deletions = [] } = checkHead(await sample("backup-deletions"));
+        same(await unmetDeletions(reader.database), deletions);
+        const records = deletions.map(({ id, chat, atMs }) => ({ ...record, id, chat, atMs }));
+        same(afterDeletions([{ records, deletions }]), [deletions.map(({ id }) => ({ id }))]);
+        await reader.restore(records, "backup");
+        same((await reader.database.entries(deletions[0].chat)).map(({ type, isByAdmin }) => [type, !!isByAdmin]),
+            [["gone", true], ["gone", false]]);
+    }));
+
     test("lines that release 0.7 has named by their index stay apart", async () => {
         const id = "AAAAAAAAAABQeVjUh4uSwA==";
         const [egg, hen] = (await onDevice((reader) => reader.take(text(10), text(11)).then(() => reader.saved())))
@@ -405,10 +457,7 @@ if (globalThis.indexedDB) {
     });
 
     test("stored choices and claims open", () => onDevice(async (reader) => {
-        const sample = await (await fetch(new URL("../../released/records/browser-choices", import.meta.url))).text();
-        const records = JSON.parse(sample, (_, value) =>
-            (value?.bytes ? fromBase64(value.bytes) : value?.bigint ? BigInt(value.bigint) : value));
-        for (const [name, value, key] of records) await reader.database.write(name, (store) => store.put(value, key));
+        await reader.plant("browser-choices");
         same([await reader.lines(), await reader.chosen("star"), await reader.chosen("pin")],
             [["by admin", "by admin", "Egg 12", "Egg 13", "Egg 14"], [14], [14]]);
         // Only `everAdmins` tells of the roles now.

@@ -72,7 +72,8 @@ package struct AdminDeletions {
         guard let target = MessageID(column: claim.target) else { return }
         let sql: String = "SELECT id, time, text FROM message WHERE hash = ? AND +conversation = ? AND author = ?"
         let row: Row? = try history.rows(sql, [claim.target, claim.group, claim.author]).first
-        let deletion: Content = .deletion(target, author: claim.author)
+        // The row of a waiting deletion has the author already, so its content names the admin.
+        let deletion: Content = .deletion(target, author: claim.sender)
         guard try wasAdmin(claim, admins) else {
             guard claim.sender == history.user, let row else { return }
             return try history.keepOnce(

@@ -70,8 +70,10 @@ struct OpenedBackups {
         let asListed: [[BackupFormat.Record]] = backups.map(\.records)
         backups.sort { $0.head.savedAtMs > $1.head.savedAtMs }
         let deletions: [UnmetDeletion] = backups.flatMap { $0.head.deletions ?? [] }
-        let latest: [[BackupFormat.Record]] = backups.map { UnmetDeletion.apply(deletions, to: $0.records) }
-        records = BackupFormat.merge(readsAllVersions ? BackupFormat.firstOfEach(asListed) : latest)
+        let read: [[BackupFormat.Record]] =
+            readsAllVersions
+            ? BackupFormat.firstOfEach(asListed) : UnmetDeletion.apply(deletions, to: backups.map(\.records))
+        records = BackupFormat.merge(read)
         contents = backups.flatMap(\.head.contents).map { Content(Array($0)) }
     }
 

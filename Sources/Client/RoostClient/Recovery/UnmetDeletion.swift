@@ -39,11 +39,12 @@ package struct UnmetDeletion: Codable, Equatable, Sendable {
             """, [never, countMax])
     }
 
-    /// Drops the changes that the thief of an own device can have sent: this account's, and those of any admin.
+    /// Drops the changes that this account has sent, also as an admin: the thief of an own device can have sent them.
     static func forgetDoubtful(of hash: Data, in history: History) throws {
         for row in try history.rows("SELECT rowid, author, content FROM earlyChange WHERE target = ?", [hash]) {
-            let isByAdmin: Bool = if case .deletion(_, .some) = Content(Array(row[2] as Data)) { true } else { false }
-            guard isByAdmin || row[1] as String == history.user else { continue }
+            let (author, change): (String, Content) = (row[1], Content(Array(row[2] as Data)))
+            let sender: String = if case .deletion(_, let admin?) = change { admin } else { author }
+            guard sender == history.user else { continue }
             try history.run("DELETE FROM earlyChange WHERE rowid = ?", [row[0] as Int64])
         }
     }
@@ -53,12 +54,15 @@ package struct UnmetDeletion: Codable, Equatable, Sendable {
     }
 
     /// Leaves only the id of each message that one of them deletes.
-    package static func apply(_ deletions: [UnmetDeletion], to records: [BackupFormat.Record]) -> [BackupFormat.Record]
-    {
-        guard !deletions.isEmpty else { return records }
+    package static func apply(
+        _ deletions: [UnmetDeletion], to backups: [[BackupFormat.Record]]
+    ) -> [[BackupFormat.Record]] {
+        guard !deletions.isEmpty else { return backups }
         let byID: [Data?: [UnmetDeletion]] = Dictionary(grouping: deletions, by: \.id)
-        return records.map { record in
-            byID[record.id]?.contains { $0.deletes(record) } == true ? BackupFormat.Record(id: record.id) : record
+        return backups.map { (records: [BackupFormat.Record]) -> [BackupFormat.Record] in
+            records.map { record in
+                byID[record.id]?.contains { $0.deletes(record) } == true ? BackupFormat.Record(id: record.id) : record
+            }
         }
     }
 
