@@ -101,7 +101,6 @@ def test_a_line_of_the_first_release_comes_back_once(family, name):
     leave(old)
     # Such a line has no payload, and perhaps no id.
     execute(family, "alice", f"UPDATE message SET hash = {name}")
-    execute(family, "alice", "DELETE FROM setting WHERE name = 'renewedLineIDs'")
     old = family.chat("alice", registers=False)
     new = family.link("alice-new", old)
     old.enter(find(old, r"(/copy-chats \d+)\n"))

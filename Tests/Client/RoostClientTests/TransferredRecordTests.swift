@@ -108,15 +108,6 @@ struct TransferredRecordTests {
         }
     }
 
-    @Test func `the stored ids of lines are renewed only once`() throws {
-        let hash: MessageID = MessageID(unencrypted: Array("line 0".utf8))
-        try new.run(LineIDs.renew(in:))
-        try new.receive(.text("egg"), hash: hash)
-        try new.run(LineIDs.renew(in:))
-        let saved: Records = try new.run { try BackupRecords($0).page(after: 0).compactMap(\.record) }
-        #expect(saved.map(\.id) == [Data(hash.bytes)])
-    }
-
     @Test(arguments: [("bob", nil, true), ("carol", "bob", true), ("carol", nil, false)] as [(String, String?, Bool)])
     func `a deletion counts in a recovery although its device never had the message`(
         sender: String, named: String?, counts: Bool

@@ -5,7 +5,6 @@ import RoostEncryption
 /// The ids of the lines of release 0.1. Imports up to release 0.7 have made them from the index alone, so different
 /// lines of two devices share one. Wherever such an id appears, it gets the form with the time.
 package enum LineIDs {
-    private static let renewedName: String = "renewedLineIDs"
     /// A state of release 0.1 has at most 500 lines.
     private static let indices: [Data: Int] = Dictionary(
         uniqueKeysWithValues: (0..<500).map { (MessageID(unencrypted: Array("line \($0)".utf8)).data, $0) })
@@ -25,8 +24,6 @@ package enum LineIDs {
     }
 
     package static func renew(in history: History) throws {
-        guard try history.value(Bool.self, named: renewedName) == nil else { return }
-        try history.setValue(true, named: renewedName)
         let sql: String = "SELECT id, hash, time FROM message WHERE hash > zeroblob(8) AND hash < x'0000000000000001'"
         for row in try history.rows(sql) {
             guard let index = indices[row[1]] else { continue }
