@@ -1,6 +1,7 @@
 import { noteOf } from "../encryption/body.js";
 import { write } from "./drafts.js";
 import { fetchKeys } from "./fetching.js";
+import { isUnchecked } from "./going-back.js";
 import { linkedAtMs } from "./repair.js";
 import { minute } from "./state.js";
 
@@ -30,7 +31,11 @@ function blocksAt(state, user, atMs = Infinity) {
 const hasBlocked = (state, user, sinceMs) =>
     !!state.self.blocks?.some(({ startMs }) => blocksAt(state, user, Math.max(sinceMs, Number(startMs))));
 
-/** @param {State} state @param {any} receipt A blocked reader's ticks wait for its keys, which may show a loss. */
+/** @param {State} state @param {string} user Whether a restore may have lost the reports of another identity. */
+const mayHaveReportedInVain = (state, user) => state.link.restoredAtMs > 0 && user !== state.user
+    && (state.people.get(user)?.hasGoneBack || (state.contacts.get(user) && isUnchecked(state, user)));
+
+/** @param {State} state @param {any} receipt Without a reader's reports, only its keys can show a loss. */
 export function checkReceipt(state, receipt) {
     const { reader } = receipt;
     // A block since a restore may have dropped the report that the reader has refused a copy.
@@ -38,15 +43,16 @@ export function checkReceipt(state, receipt) {
         const lostMs = [fromMs - minute, endMs];
         if (hasBlocked(state, reader, endMs)) state.updates.push({ type: "restored", chat: reader, lostMs });
     }
-    if (!blocksAt(state, reader)) return receipt;
+    if (!blocksAt(state, reader) && !mayHaveReportedInVain(state, reader)) return receipt;
     state.link.receipts.set(reader, [...state.link.receipts.get(reader) ?? [], receipt].slice(-200));
     fetchKeys(state, reader);
     return { ...receipt, deliveredUpTo: 0, readUpTo: 0 };
 }
 
-/** @param {State} state @param {string} chat A person who has lost their devices. A block drops their reports. */
+/** @param {State} state @param {string} chat A person who has lost their devices. */
 export function noteLostDevices(state, chat) {
-    if (blocksAt(state, chat)) state.updates.push({ type: "beyondRepair", chat });
+    const isUnreported = blocksAt(state, chat) || mayHaveReportedInVain(state, chat);
+    if (isUnreported) state.updates.push({ type: "beyondRepair", chat });
 }
 
 /** @param {State} state @param {Block[]} more It keeps as many as fit into one message. */

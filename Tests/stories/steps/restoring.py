@@ -1,6 +1,7 @@
 """Operators back up, follow the changes, restore, and accept what is lost."""
 
 import re
+import time
 
 from harness.http_client import request
 from operators.damage.servers import eventually
@@ -214,6 +215,9 @@ class RestoreMover(Step):
         require(world, "restore", "--movers-from")
         move = self.move(world.model)
         old = other_than(move.region)
+        if sum(account.name == self.name for account in world.model.accounts) > 1:
+            # Nobody comes back who got a released name in the minute before the backup.
+            time.sleep(61)
         for step in BackUp(move.region), BackUp(old), move:
             step.perform(world)
         world.sites[old].back_up()

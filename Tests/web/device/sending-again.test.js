@@ -1,6 +1,6 @@
 // A device hears that the server may have lost its messages.
 
-import { noteBlock, tellBlocks } from "../../../Sources/Web/device/blocks.js";
+import { checkReceipt, noteBlock, tellBlocks } from "../../../Sources/Web/device/blocks.js";
 import { addReaders } from "../../../Sources/Web/device/copies.js";
 import { write } from "../../../Sources/Web/device/drafts.js";
 import { forget } from "../../../Sources/Web/device/repair.js";
@@ -223,6 +223,27 @@ scenario("a blocked reader's new identity counts before its receipt", async () =
     await alice.connection.ask(({ state }) => noteBlock(state, bob.name, true, Date.now()));
     await (await logIn(bob)).commands.newIdentity(password);
     const told = () => alice.updates.filter(({ type, receipt }) => type === "beyondRepair" || receipt?.deliveredUpTo);
+    await until("she has both", () => told().length > 1);
+    same(told().slice(0, 2).map(({ type }) => type), ["beyondRepair", "receipt"]);
+});
+
+scenario("after a restore, a reader's new identity counts before its receipt", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await tell(alice, bob.name, "first", bob);
+    const { state } = alice.device;
+    await alice.connection.ask(() => {
+        Object.assign(state.link, { restoredAtMs: 2, lossMark: 2 });
+        same(checkReceipt(state, { reader: bob.name, deliveredUpTo: 1 }).deliveredUpTo, 0);
+    });
+    await until("his keys release it", () => state.link.receipts.size === 0);
+    same(checkReceipt(state, { reader: bob.name, deliveredUpTo: 1 }).deliveredUpTo, 1);
+    await (await logIn(bob)).commands.newIdentity(password);
+    await alice.connection.ask(() => {
+        state.link.lossMark = 3;
+        checkReceipt(state, { reader: bob.name, deliveredUpTo: 2 });
+    });
+    const told = () => alice.updates
+        .filter(({ type, receipt }) => type === "beyondRepair" || receipt?.deliveredUpTo === 2);
     await until("she has both", () => told().length > 1);
     same(told().slice(0, 2).map(({ type }) => type), ["beyondRepair", "receipt"]);
 });

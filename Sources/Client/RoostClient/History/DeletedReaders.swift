@@ -94,7 +94,7 @@ package struct DeletedReaders {
         try history.value(Doubt.self, named: "doubt \(reader)")
     }
 
-    private static let isAwaited: String = "(status = \(Resends.sent) OR \(hasLoss(.restored)))"
+    static let isAwaited: String = "(status = \(Resends.sent) OR \(hasLoss(.restored)))"
 
     /// The condition for a message with this loss.
     static func hasLoss(_ reason: RoostClient.Message.Loss.Reason) -> String {

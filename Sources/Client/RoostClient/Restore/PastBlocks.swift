@@ -87,10 +87,10 @@ struct PastBlocks {
         }
     }
 
-    /// Stands in for the report that a block drops.
+    /// Stands in for the report that a block or a restore has dropped.
     func giveUpUndelivered(to reader: String) throws {
-        let sql: String = "SELECT hash FROM message WHERE conversation = ? AND status = ? AND hash IS NOT NULL"
-        let hashes: [Data] = try history.rows(sql, [reader, Resends.sent]).map { $0[0] }
+        let sql: String = "SELECT hash FROM message WHERE conversation = ? AND hash IS NOT NULL AND "
+        let hashes: [Data] = try history.rows(sql + DeletedReaders.isAwaited, [reader]).map { $0[0] }
         try history.receive(Report(.lost, hashes.compactMap { MessageID(Array($0)) }), by: reader, in: reader)
     }
 }

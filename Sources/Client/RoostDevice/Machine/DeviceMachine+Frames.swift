@@ -40,7 +40,7 @@ extension DeviceMachine {
             let draft = session.stream(to: to.text)?.unsent.first { $0.id == id }?.draft
             if let draft, encryption.composedMessage(draft) != nil { step.effects.append(.accepted(draft)) }
         case .receipt(let receipt):
-            if let user = receipt.reader.user, blockedTimes.contains(user.text, at: .max) {
+            if let user = receipt.reader.user, mayLackReports(of: user) {
                 guard reports.uncheckedReceipts.count < ReportState.earlyReceiptsMax else { return }
                 reports.uncheckedReceipts.append(receipt)
                 return refreshKeys(of: user)

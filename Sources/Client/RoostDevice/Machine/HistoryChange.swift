@@ -15,7 +15,7 @@ public enum HistoryChange: Equatable, Sendable {
     case notSentAgain(MessageID, Address)
     /// A message that is sent again has not taken its new place, so receipts for that place do not count.
     case unplaced(MessageID)
-    /// A blocked person has lost their devices, and can neither report nor ask for the messages with one tick.
+    /// A person has lost their devices, and a block or a restore may have dropped their reports.
     case beyondRepair(UserName)
     /// A message has come again after a restore, from the time of a block. Show nothing, unless another device tells
     /// that the block had ended by then.

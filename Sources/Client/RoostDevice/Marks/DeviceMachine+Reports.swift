@@ -13,7 +13,7 @@ struct ReportState: Sendable {
     var full: Set<Address> = []
     /// The receipts that have come before the end of the backlog.
     var earlyReceipts: [ServerFrame] = []
-    /// The receipts of blocked people. Their reports are dropped, so only their keys can show a loss.
+    /// The receipts of people whose reports may be dropped or lost, so that only their keys can show a loss.
     var uncheckedReceipts: [StreamReceipt] = []
     /// The latest counts of each group in which another member is ahead of this device.
     var countsAhead: [Address: GroupProgress] = [:]
@@ -24,6 +24,10 @@ extension DeviceMachine {
     /// This device has opened a message that a device of its account has reported.
     public mutating func reportOpened(_ id: MessageID, in conversation: Address) {
         perform(encryption.report(id, as: .opened, in: conversation))
+    }
+
+    func mayLackReports(of user: UserName) -> Bool {
+        blockedTimes.contains(user.text, at: .max) || encryption.mayHaveReportedInVain(user)
     }
 
     /// Reports a message, unless its author is this account, or the person has seen it on another device.

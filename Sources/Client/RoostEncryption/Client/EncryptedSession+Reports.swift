@@ -33,6 +33,12 @@ extension EncryptedSession {
         }
     }
 
+    /// Whether a restore of this account's home may have lost reports of somebody with another identity.
+    public func mayHaveReportedInVain(_ other: UserName) -> Bool {
+        guard link.restoredAt > 0, other != user else { return false }
+        return hasGoneBack(other) || keys.contacts[other] != nil && isUnchecked(other)
+    }
+
     /// The conversations for which a report is not `sent` yet.
     public var reporting: Set<Address> { Set(drafts.lazy.filter(\.isReport).map(\.to)) }
 
