@@ -193,7 +193,7 @@ class LostRegion(Pair):
         self.ada.request("PUT", "/v1/contacts/bob", {})
         self.asia.kill()
         say(self.ada, west, "for the later one")
-        self.come_back()
+        self.assertIn("former accounts back: bob.", self.come_back())
         self.assertEqual(self.bob.request("GET", f"/v1/groups/{west}"), "UNKNOWN_GROUP")
         self.assertEqual(self.ada.request("GET", "/v1/contacts")["contacts"], [])
         # A backlog would arrive before the first event of a new membership.
@@ -225,6 +225,15 @@ class LostRegion(Pair):
         # From now on, a namesake needs no release.
         self.operate(self.europe, "region", "unlink", "asia", "--yes")
         self.assertEqual(dropped(), {"bob": False, "same": False})
+
+    def test_a_removed_member_cannot_use_the_invitation_again(self):
+        self.bob.request("PATCH", "/v1/me", {"privacy": {"groups": "contacts"}})
+        west = found(self.ada, self.bob)
+        self.back_up()
+        self.assertEqual(self.bob.request("PUT", f"/v1/requests/{west}")["group"], west)
+        self.ada.request("DELETE", f"/v1/groups/{west}/members/bob")
+        self.come_back()
+        self.assertEqual(self.bob.request("PUT", f"/v1/requests/{west}"), "UNKNOWN_REQUEST")
 
     def expect_closed_until_accepted(self, group, *names):
         for name in names:

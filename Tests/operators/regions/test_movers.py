@@ -141,7 +141,7 @@ class Movers(Pair):
         self.assertIn("is missing. Somebody who has moved may be", self.restore(self.asia, "--movers-from", backups))
 
     def test_the_former_homes_follower_has_the_last_state_of_who_has_moved(self):
-        mover = person(self.europe, "mover")
+        mover = person(self.europe, "mover", "mover@example.org")
         say(self.bob, "mover", "waiting")
         self.back_up()
         with self.following(self.europe):
@@ -152,6 +152,7 @@ class Movers(Pair):
         self.assertIn("since the backup: ada, mover, newcomer. ", self.restore_with_movers())
         self.assertEqual(self.ada.request("GET", "/v1/me"), "ACCOUNT_DISABLED")
         self.assertEqual(newcomer.request("GET", "/v1/me")["user"], "newcomer")
+        self.assertEqual(mover.request("GET", "/v1/me")["email"], "mover@example.org")
         with mover.session() as socket:
             read(socket, "waiting")
 

@@ -30,13 +30,19 @@ extension RegionsAnswer {
             return "A region runs release 0.7, so anybody can take the names of lost accounts, with their seats in "
                 + "groups. Upgrade it, and run this command again."
         }
-        return lostNames.isEmpty ? "No group and no contact lists a lost account." : Self.report(on: lostNames)
+        let lost: String =
+            lostNames.isEmpty ? "No group and no contact lists a lost account." : Self.report(on: lostNames)
+        guard let undoneReleases else { return lost }
+        return "These released names have their former accounts back: \(Self.list(undoneReleases)). A later holder is "
+            + "lost, and out of all groups and contacts. Delete and release them again.\n\(lost)"
     }
 
     fileprivate static func report(on lostNames: [String]) -> String {
-        let more: String = lostNames.count > Self.conflictsShown ? ", …" : ""
-        let names: String = lostNames.prefix(Self.conflictsShown).joined(separator: ", ") + more
-        return "The service has lost accounts: \(names). Their names stay closed: see roost losses."
+        "The service has lost accounts: \(list(lostNames)). Their names stay closed: see roost losses."
+    }
+
+    private static func list(_ names: [String]) -> String {
+        names.prefix(conflictsShown).joined(separator: ", ") + (names.count > conflictsShown ? ", …" : "")
     }
 
     /// The people who have two accounts.

@@ -43,7 +43,7 @@ public struct MissedMoves: Sendable {
     /// Notes a move or the release of a name.
     public mutating func note(abroad bytes: [UInt8]) throws(ByteReaderError) {
         let account: SavedAccount = try SavedAccount(decoding: bytes)
-        guard account.whole.kind == .user else {
+        if account.whole.isGroup {
             let key: Address = account.whole.part(.releaseNote)
             guard let release = ReleaseMark(stored: account.value(at: key)) else { return }
             return releases[key] = max(releases[key] ?? 0, release.time)

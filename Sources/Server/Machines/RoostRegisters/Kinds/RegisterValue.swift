@@ -37,11 +37,10 @@ extension Account: RegisterValue {
 }
 
 extension JoinedGroups: RegisterValue {
-    /// Members cannot check an invitation from before a restore. They would all stop writing when it is accepted.
-    static func dropSignedInvitations(in value: inout [UInt8], at _: WallTime) {
-        guard var groups = JoinedGroups(stored: value) else { return }
-        let signed: [Invitation] = groups.invitations.filter { $0.signature != nil }
-        for invitation in signed { groups.removeInvitation(into: invitation.group) }
-        if !signed.isEmpty { value = groups.encode() }
+    /// An invitation from before a restore may be withdrawn or used, and members cannot check its signature.
+    static func dropInvitations(in value: inout [UInt8], at _: WallTime) {
+        guard var groups = JoinedGroups(stored: value), !groups.invitations.isEmpty else { return }
+        for invitation in groups.invitations { groups.removeInvitation(into: invitation.group) }
+        value = groups.encode()
     }
 }

@@ -68,7 +68,7 @@ public enum StoredKind: String, CaseIterable, Sendable {
         case .groups:
             Rules(
                 .ofUser, check: JoinedGroups.self, deletion: .leaveGroups, release: .empty, move: .follow,
-                backup: .save, restore: .adjust(JoinedGroups.dropSignedInvitations))
+                backup: .save, restore: .adjust(JoinedGroups.dropInvitations))
         case .people:
             Rules(
                 .ofUser, check: People.self, deletion: .empty, release: .empty, move: .follow, backup: .save,

@@ -19,9 +19,11 @@ package struct NameHolders: Sendable {
 
     /// A name by which a region's lists mean somebody who has it no longer.
     package struct Former: Codable, Sendable {
-        let name: String
+        package let name: String
         /// A deleted account stays a contact until its name is released.
         var staysContact: Bool = false
+        /// Whether a restore has brought back the account from before a release.
+        package var isReleaseUndone: Bool = false
         package var releasedAt: WallTime?
 
         package init(name: String) { self.name = name }
@@ -93,9 +95,9 @@ package struct NameHolders: Sendable {
         let noted: WallTime = try await here.registers.releaseTime(at: ReleaseMark.note(of: name)) ?? 0
         let released: WallTime = holder.releasedAt ?? 0
         let hasMissedRelease: Bool = released > max(noted, backupAt ?? .highest) && released < end
-        let isReleaseUndone: Bool = noted > holder.heldAt ?? .highest
         var former = Former(name: holder.name)
-        (former.staysContact, former.releasedAt) = (!hasMissedRelease && !isReleaseUndone, holder.releasedAt)
+        former.isReleaseUndone = noted > holder.heldAt ?? .highest
+        (former.staysContact, former.releasedAt) = (!hasMissedRelease && !former.isReleaseUndone, holder.releasedAt)
         return holder.isDeleted || !former.staysContact ? former : nil
     }
 }

@@ -65,8 +65,8 @@ struct HolderSettlement: Sendable {
         calls.answer(Self.remove) { [self] in try await carryOut($0) }
     }
 
-    /// No name may have two accounts any more.
-    func settle(_ new: Region, among regions: [Region]) async throws {
+    /// No name may have two accounts any more. Returns the names whose release a restore has undone.
+    func settle(_ new: Region, among regions: [Region]) async throws -> [String] {
         var formers: [ClusterID: [Former]] = [:]
         for home in regions {
             let others: [Region] = regions.filter { ($0.id == new.id) != (home.id == new.id) }
@@ -91,6 +91,7 @@ struct HolderSettlement: Sendable {
             // The region's note keeps the last time that it is given.
             try await remove(formers[region.id]?.sorted { $0.releasedAt ?? 0 < $1.releasedAt ?? 0 } ?? [], from: region)
         }
+        return Set(formers.values.joined().filter(\.isReleaseUndone).map(\.name)).sorted()
     }
 
     /// Takes these names out of a region's groups and contacts.

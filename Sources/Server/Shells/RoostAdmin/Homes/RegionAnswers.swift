@@ -84,6 +84,8 @@ public struct RegionsAnswer: Codable, Sendable {
     public var restored: Bool?
     /// After a region is unlinked or replaced: the names that stay closed. `nil` if nobody has looked for them.
     public var lostNames: [String]?
+    /// After a region is replaced: the released names that have their former accounts back.
+    public var undoneReleases: [String]?
     /// In a plan, and after a link: how the rules of sign-up differ.
     package var signUp: SignUpComparison?
 

@@ -68,19 +68,19 @@ struct RegionLinker: Sendable {
             throw Denial(
                 .conflict, "NAMES_IN_BOTH", "some names or addresses exist in two regions: the plan lists them")
         }
-        var lost: [String]?
+        var (lost, undone): ([String]?, [String]) = (nil, [])
         if link.isSuccessor {
             let bringsBack: Bool = await loss.isUnfinished || link.isRestored
             lost = try await loss.cover(link.list, bringsBack: bringsBack) { holders in
-                try await join(link, dropping: conflicts, settling: link.isApart ? holders : nil)
+                undone = try await join(link, dropping: conflicts, settling: link.isApart ? holders : nil)
             }
         } else {
-            try await join(link, dropping: conflicts, settling: nil)
+            _ = try await join(link, dropping: conflicts, settling: nil)
             try await loss.alignRestored(among: link.list)
         }
         let done = Link(list: link.list, new: link.new, hasBegun: true)
         var answer: RegionsAnswer = try await compare(done, for: nil)
-        answer.lostNames = lost
+        (answer.lostNames, answer.undoneReleases) = (lost, undone.isEmpty ? nil : undone)
         return answer
     }
 
@@ -318,8 +318,9 @@ struct RegionLinker: Sendable {
 
     // MARK: Changes
 
+    /// Returns the names whose release a restore has undone.
     private func join(_ link: Link, dropping conflicts: [RegionsAnswer.Conflict], settling holders: HolderSettlement?)
-        async throws
+        async throws -> [String]
     {
         var namesakes: [NameHolders.Former] = []
         for conflict in conflicts where conflict.kind == NameComparison.nameKind {
@@ -337,13 +338,14 @@ struct RegionLinker: Sendable {
         for conflict in conflicts where conflict.kind != MovedCopySearch.groupKind {
             try await calls.ask(link.new, RegionDesk.drop, conflict)
         }
-        try await holders?.settle(link.new, among: link.list.active)
+        let undone: [String] = try await holders?.settle(link.new, among: link.list.active) ?? []
         var (keys, known): ([[UInt8]], KnownClusters) = ([], KnownClusters())
         for region in link.list.active {
             keys += try await calls.ask(region, RegionDesk.pushKeys, ())
             known.add(try await calls.ask(region, RegionDesk.check, ()).known)
         }
         try await spread(link.list, pushKeys: keys, known: known)
+        return undone
     }
 
     private func spread(_ list: [Region], pushKeys: [[UInt8]], known: KnownClusters? = nil) async throws {
