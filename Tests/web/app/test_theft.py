@@ -222,7 +222,7 @@ def test_only_the_code_confirms_a_code_and_it_leads_back_from_the_login(world):
     look(mira, "c1-code", ".card", "Another device has made a recovery code")
     mira.push("It is mine")
     mira.page.fill("#code", mira.page.evaluate(OTHER_CODE))
-    mira.push("Use this code")
+    mira.press("Enter")
     look(mira, "c2-wrong-code", "dialog [role=alert]", "your account has another code")
     same(act(mira, "return home.backups.save().catch(({ code }) => code)"), "CODE_UNCONFIRMED")
 
