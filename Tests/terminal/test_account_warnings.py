@@ -10,7 +10,7 @@ import pytest
 from harness import build, nodes
 from harness.http_client import request
 from harness.operating import finish
-from harness.people import PlainClient
+from harness.people import Chat, PlainClient
 from harness.waiting import wait_for
 
 PASSWORD = "correct horse"
@@ -55,6 +55,26 @@ def test_a_terminal_hears_of_all_changes_but_its_own(node, person, tmp_path):
         set_password()
         wait_for(f"warning {count}", lambda count=count: alice.output.read_text().count(CHANGED) == count)
     alice.prints("was added and can read your messages")
+
+
+@pytest.mark.parametrize("proof", ["code", "link"])
+def test_a_password_that_a_command_has_set_here_causes_no_warning(node, tmp_path, proof):
+    run(node, tmp_path, "listen", "--count", 0, "--register")
+    code = run(node, tmp_path, "recovery", "new").stdout
+    new = tmp_path / "new"
+    if proof == "code":
+        new.mkdir()
+        with Chat(build.ROOST, new, "alice", node, False) as chat:
+            chat.prints("/add-device")
+            chat.enter("/quit")
+            chat.process.wait()
+    run(node, new, "recovery", "use", typed=code)
+    if proof == "link":
+        made = finish(build.ROOST, "user", "reset-password", "alice", "--json", "--data", node.folder / "data").stdout
+        variables = {**os.environ, "XDG_STATE_HOME": str(new / "alice"), "ROOST_PASSWORD": PASSWORD}
+        finish(build.ROOST, "new-password", json.loads(made)["code"], "--node", node.url, env=variables)
+    assert CHANGED not in run(node, new, "send", "alice", "one").stderr
+    assert CHANGED in run(node, tmp_path, "send", "alice", "two").stderr
 
 
 def test_a_terminal_hears_once_that_another_device_has_ended_the_code(node, tmp_path):

@@ -69,12 +69,7 @@ extension RoostClient {
     public static func resetPassword(
         of name: String, recoveryCode: String, to password: String, at nodes: [String]
     ) async throws(Failure) {
-        let keys = try Failure.converting { try code(typed: recoveryCode).keys(of: try userName(name), identity: []) }
-        do {
-            try await keys.own.set(password, token: nil, at: try addresses(nodes))
-        } catch {
-            throw error == .wrongCredentials ? .wrongRecoveryCode : error
-        }
+        _ = try await OwnPassword.set(password, of: name, recoveryCode: recoveryCode, at: nodes)
     }
 
     static func code(typed: String) throws(Failure) -> RecoveryCode {
@@ -132,8 +127,7 @@ extension RoostClient.Failure {
 
 extension OwnDevice {
     /// Sets a password by the signature of a device or a code.
-    @discardableResult
-    fileprivate func set(_ password: String, token: String?, at nodes: [NodeAddress])
+    func set(_ password: String, token: String?, at nodes: [NodeAddress])
         async throws(RoostClient.Failure) -> HTTPAnswer
     {
         struct Answer: Decodable { let challenge: Data }

@@ -19,8 +19,16 @@ struct NewPasswordCommand: AsyncParsableCommand {
         }
         try await ChatFailure.escaping {
             let user: String = try await RoostClient.user(ofResetLink: link, at: [node])
-            try await RoostClient.resetPassword(link: link, to: try Password.choose(nil, for: user), at: [node])
+            let password: String = try Password.choose(nil, for: user)
+            let own: OwnPassword = try await OwnPassword.set(password, link: link, at: [node])
             print("The password is set. To log in: roost chat \(user) --node \(node)")
+            do {
+                let directory: DeviceDirectory = try await DeviceDirectory.find(user: user, nodes: [node])
+                guard directory.wasLoggedIn, let client = try await directory.openIfFree() else { return }
+                try await client.closing { try await own.note(in: client) }
+            } catch {
+                Output.warning("roost chat may warn of this new password: \(error)")
+            }
         }
     }
 }

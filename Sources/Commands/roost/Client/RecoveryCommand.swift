@@ -191,10 +191,13 @@ struct RecoveryCommand: AsyncParsableCommand {
             let directory: DeviceDirectory = try await options.client.directory(of: options.user)
             let code: String = try Reading.code()
             let password: String = try options.password("New password: ")
+            var login: Options = options
+            login.client.password = password
             try await ChatFailure.escaping {
+                let own: OwnPassword
                 do throws(RoostClient.Failure) {
-                    try await RoostClient.resetPassword(
-                        of: directory.user, recoveryCode: code, to: password, at: directory.nodes)
+                    own = try await OwnPassword.set(
+                        password, of: directory.user, recoveryCode: code, at: directory.nodes)
                 } catch {
                     guard error == .wrongRecoveryCode else { throw error }
                     throw ChatFailure(
@@ -202,21 +205,18 @@ struct RecoveryCommand: AsyncParsableCommand {
                             + "get the account back from the operator, begin a /new-identity in the chat, "
                             + "and run: roost recovery take-over")
                 }
-            }
-            var login: Options = options
-            login.client.password = password
-            try await ChatFailure.escaping {
                 do {
-                    try await recover(with: code, login: login)
+                    try await recover(with: code, login: login, password: own)
                 } catch RoostClient.Failure.notLoggedIn {
                     // A device learns only when it connects that its login has ended. Now it logs in again.
-                    try await recover(with: code, login: login)
+                    try await recover(with: code, login: login, password: own)
                 }
             }
         }
 
-        private func recover(with code: String, login: Options) async throws {
+        private func recover(with code: String, login: Options, password: OwnPassword) async throws {
             try await login.client.serve(login.user) { client, _ in
+                try await password.note(in: client)
                 let selection: BackupSelection = try await options.questions(for: client).beforeRecovery(
                     reading.selection, removesOthers: removeOthers)
                 await options.questions(for: client).nameRetired(code: code)
