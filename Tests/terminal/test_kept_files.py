@@ -2,6 +2,7 @@
 
 import base64
 import contextlib
+import json
 import os
 import re
 import sqlite3
@@ -299,6 +300,25 @@ def test_either_side_gives_a_transfer_up_and_the_other_is_told(family, stops):
     first, second = (old, new) if stops == "giver" else (new, old)
     first.enter("/copy-chats off")
     second.prints("* not all your chats have arrived. Messages: 1 of 1. Files: 0 of 1.")
+
+
+def test_a_linked_device_without_a_login_has_no_copy(family):
+    old = family.join("alice")
+    leave(family.link("alice-new", old))
+    device = find(old, r"device (\d+) is linked")
+    leave(old)
+    [[token]] = execute(family, "alice-new", "SELECT json FROM setting WHERE name = 'token'")
+    # As the removal of an idle device, this leaves it in the chain.
+    request("DELETE", f"{family.node.url}/v1/sessions", token=json.loads(token)).ok()
+    whole = {
+        "device": int(device), "isOutgoing": True, "isDismissed": False, "stage": "done",
+        "messages": 1, "allMessages": 1, "files": 0, "allFiles": 0, "deleted": 0}
+    execute(family, "alice", "INSERT INTO setting VALUES (?, ?)", f"handover {device}", json.dumps(whole).encode())
+    old = family.chat("alice", registers=False)
+    assert find(old, "(your chats have arrived|has taken your chats, but is logged out)").endswith("logged out")
+    old.enter("/logout")
+    assert find(old, "(This is your last device|The logout has failed)") == "This is your last device"
+    assert old.process.wait() == 0
 
 
 def test_a_transfer_ends_when_its_giver_is_removed(family):

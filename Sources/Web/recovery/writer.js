@@ -24,7 +24,7 @@ import { bytesOfId, patience, readPart, uploadPart } from "./parts.js";
 const copiesMax = 100;
 
 /** @param {string} id */
-const short = (id) => id.slice(0, 12);
+export const short = (id) => id.slice(0, 12);
 /** @param {BackupState} state */
 const uploadsOf = ({ parts, head }) => [...parts.values()].map(({ id }) => id).concat(head ?? []);
 

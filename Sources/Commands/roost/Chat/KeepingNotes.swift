@@ -34,9 +34,10 @@ final class KeepingNotes {
         (wasFull, lacked) = (waiting > 0, lacking > 0)
         for history in try await HistoryTransfer.all(of: chat.client) {
             if history.hasEnded {
+                let ending: String = try await self.ending(of: history)
                 try await history.dismiss(in: chat.client)
                 told.subtract([history.way, history.words])
-                chat.note("\(history.isWhole ? "all" : "not all") your chats have arrived. \(history.words)")
+                chat.note(ending)
             } else if history.needsRoom, history.isOutgoing {
                 if told.insert(history.words).inserted { chat.note("the other device is full. \(history.words)") }
             } else if told.insert(history.way).inserted {
@@ -44,6 +45,22 @@ final class KeepingNotes {
             }
         }
     }
+
+    /// It may have ended long ago, in another command.
+    private func ending(of history: HistoryTransfer) async throws -> String {
+        if history.isOutgoing, history.isWhole {
+            let devices: [RoostClient.Device] = try await chat.client.devices()
+            guard devices.contains(where: { $0.id == history.device && $0.isInUse }) else {
+                return "device \(history.device) has taken your chats, but is logged out now"
+            }
+        }
+        return "\(history.isWhole ? "all" : "not all") your chats have arrived. \(history.words)"
+    }
+}
+
+extension RoostClient.Device {
+    /// A device stays linked when the nodes remove it as idle, or when a restore loses its login.
+    var isInUse: Bool { isLinked && addedAt != nil }
 }
 
 extension KeptFiles {

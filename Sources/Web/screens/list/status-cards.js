@@ -1,6 +1,6 @@
 import { t, tCount } from "../../languages/text.js";
 import { go } from "../../wording/route.js";
-import { explain } from "../../wording/words.js";
+import { clock, explain, fullDate } from "../../wording/words.js";
 
 // The cards that tell how far a transfer is, and that files find no room.
 
@@ -19,6 +19,11 @@ export const totals = ({ messages, files }) => t("Messages: {messages}. Files: {
 export const deletedThere = ({ deleted = 0 }) => deleted > 0 && tCount(deleted,
     "It has not taken {count} message that was deleted there.",
     "It has not taken {count} messages that were deleted there.");
+
+/** @param {Home} home @param {{ atMs: number }} confirmation @returns {string | false} */
+export const cameLater = ({ chats }, { atMs }) => [...chats.values()].some(({ last }) => last && last.atMs > atMs)
+    && t("It may lack what came after {date}, {time}. To be sure, copy your chats again.",
+        { date: fullDate(atMs), time: clock(atMs) });
 
 /** @param {Counts} done @param {Counts} all @returns {string} */
 export const shares = (done, all) => t("Messages: {messages} of {allMessages}. Files: {files} of {allFiles}.",
@@ -53,12 +58,16 @@ export function* statusCards(home, upkeep) {
     }
     for (const transfer of upkeep.incoming) yield incomingCard(home, upkeep, transfer);
     for (const transfer of upkeep.outgoing) yield outgoingCard(upkeep, transfer);
-    for (const confirmation of upkeep.confirmations.filter(({ isSeen }) => !isSeen)) {
+    // The stored logins count only after this page has asked, and while it would hear of a change.
+    const logins = home.watch.mark && !home.isAway ? home.watch.known.logins : [];
+    for (const confirmation of upkeep.confirmations) {
+        if (confirmation.isSeen || !logins?.includes(confirmation.device)) continue;
         const close = () => upkeep.handingOver.confirm({ ...confirmation, isSeen: true }).then(() => upkeep.show());
         yield {
             key: confirmation.deleted ? t("Your other device has your chats, but not all messages")
                 : t("Your other device has all your chats"),
-            text: deletedThere(confirmation) || totals(confirmation), no: [t("Close"), close],
+            text: joined(deletedThere(confirmation) || totals(confirmation), cameLater(home, confirmation)),
+            no: [t("Close"), close],
         };
     }
     if (left >= shownFilesMin) {

@@ -26,7 +26,7 @@ export async function devicesPage(home, reload) {
     const reading = chain.map((device) => devices.find((known) => known.device === device) ?? { device });
     const waiting = devices.filter(({ device }) => !chain.includes(device) && !isRecoveryCode(device));
     const row = (/** @type {Device} */ device) => drawDevice(home, device, reload);
-    const others = reading.filter(({ device }) => device !== home.account.device);
+    const others = reading.filter(({ device, addedAtMs }) => addedAtMs && device !== home.account.device);
     const copy = (/** @type {Device} */ { device, name }) => action({
         symbol: symbolOf(name), text: t("To {name}", { name: deviceTitle(name) }),
         act: () => upkeepOf(home).handOver(device).catch((error) => toast(explain(error))),

@@ -10,6 +10,7 @@ import { preferences } from "../../history/local-store.js";
 import { result } from "../../history/transaction.js";
 import { t, tCount } from "../../languages/text.js";
 import { backupState } from "../../recovery/saving.js";
+import { short } from "../../recovery/writer.js";
 import { explain, size } from "../../wording/words.js";
 import { deleteChat } from "../details/chat-removal.js";
 import { upkeepOf } from "../home/upkeep.js";
@@ -130,7 +131,9 @@ async function manage(home, { name, files }) {
 async function lastCopies({ api, client }, files) {
     const { daysMax = 0 } = await api.get("media").catch(() => ({}));
     const { attachments, leftOut, code } = await backupState(client);
-    const unsaved = new Set(leftOut);
-    const isSaved = (/** @type {string} */ id) => code === client.trust.code && attachments.has(id) && !unsaved.has(id);
+    // A restore of the server may have lost what this browser has saved.
+    const listing = code && code === client.trust.code ? await api.get("me/backup").catch(() => ({})) : {};
+    const [listed, unsaved] = [new Set(listing.files), new Set(leftOut)];
+    const isSaved = (/** @type {string} */ id) => listed.has(short(id)) && attachments.has(id) && !unsaved.has(id);
     return files.filter(({ id, atMs }) => atMs < client.now() - daysMax * 86_400_000 && !isSaved(toBase64Url(id)));
 }

@@ -92,7 +92,7 @@ extension SlashCommand {
             },
             SlashCommand("/logout", "delete the keys and the history of this device") { chat, _ in
                 chat.owesLogout = true
-                let isLast = try await chat.client.devices().allSatisfy { $0.isCurrent == $0.isLinked }
+                let isLast: Bool = try await chat.client.devices().allSatisfy { $0.isCurrent == $0.isInUse }
                 if isLast {
                     let need: String = await chat.client.hasRecoveryCode ? "your recovery code" : "a new identity"
                     chat.note("This is your last device: you will need \(need). /quit keeps your keys.")
