@@ -27,11 +27,7 @@ public struct OwnPassword: Sendable {
     public static func set(_ password: String, link: String, at nodes: [String])
         async throws(RoostClient.Failure) -> OwnPassword
     {
-        let body: [String: String] = ["code": link, "password": password]
-        let answer: HTTPAnswer = try await RoostClient.exchange(
-            .POST, "/v1/password-reset", body, token: nil, nodes: try RoostClient.addresses(nodes))
-        guard answer.isSuccess else { throw RoostClient.Failure(answer) }
-        return OwnPassword(answer)
+        try await RoostClient.postReset(["code": link, "password": password], to: nodes).password
     }
 
     /// Tells a device that the person has set this password. Call it before you show its ``AccountWarnings``.

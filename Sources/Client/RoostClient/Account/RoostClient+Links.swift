@@ -15,7 +15,7 @@ extension RoostClient {
 
     /// Checks an operator's link for a new password, or its code, without using it. Returns the account's name.
     public static func user(ofResetLink link: String, at nodes: [String]) async throws(Failure) -> String {
-        try await postReset(["code": link], to: nodes)
+        try await postReset(["code": link], to: nodes).user
     }
 
     /// Sets a password with such a link, which works once. Returns the account's name. Log in afterwards.
@@ -23,13 +23,15 @@ extension RoostClient {
     public static func resetPassword(link: String, to password: String, at nodes: [String]) async throws(Failure)
         -> String
     {
-        try await postReset(["code": link, "password": password], to: nodes)
+        try await postReset(["code": link, "password": password], to: nodes).user
     }
 
-    private static func postReset(_ body: [String: String], to nodes: [String]) async throws(Failure) -> String {
+    static func postReset(_ body: [String: String], to nodes: [String]) async throws(Failure)
+        -> (user: String, password: OwnPassword)
+    {
         struct Answer: Decodable { let user: String }
         let answer = try await exchange(.POST, "/v1/password-reset", body, token: nil, nodes: try addresses(nodes))
         guard answer.isSuccess else { throw Failure(answer) }
-        return try userName(try decode(Answer.self, from: answer.body).user).text
+        return (try userName(try decode(Answer.self, from: answer.body).user).text, OwnPassword(answer))
     }
 }

@@ -578,8 +578,6 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/screens/settings/browser-settings.js"
 #include "file.h"
-#define FILE_PATH "../../../Web/screens/settings/code-input.js"
-#include "file.h"
 #define FILE_PATH "../../../Web/screens/settings/code-proof.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/screens/settings/devices.js"

@@ -22,7 +22,16 @@ const codeAttributes = {
 export const codeInput = () => make("input", codeAttributes);
 
 /** A recovery code does not fit into one line of a phone. */
-export const longCodeInput = () => make("textarea", { ...codeAttributes, rows: 2 });
+export function longCodeInput() {
+    const code = make("textarea", { ...codeAttributes, rows: 2 });
+    code.addEventListener("keydown", (event) => {
+        if (event.key !== "Enter" || event.isComposing) return;
+        event.preventDefault();
+        // Unlike `requestSubmit`, this does nothing while the button is disabled.
+        [...code.form?.querySelectorAll("button") ?? []].find(({ type }) => type === "submit")?.click();
+    });
+    return code;
+}
 
 /** @param {string} label @param {string} id */
 export function passwordField(label, id, autocomplete = "current-password") {

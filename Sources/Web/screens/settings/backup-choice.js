@@ -6,7 +6,7 @@ import { t } from "../../languages/text.js";
 import { deviceOf } from "../../recovery/format.js";
 import { takeOver } from "../../recovery/restoring.js";
 import { deviceTitle, list } from "../../wording/words.js";
-import { recoveryCodeInput } from "./code-input.js";
+import { longCodeInput } from "../login/proof.js";
 
 // The part of a dialog that names backups before they are read or deleted.
 
@@ -62,7 +62,7 @@ export const backupsIfKnown = (home) => backupsOf(home).catch(() => {
 
 /** Lets the person leave backups out, and asks for the old code of those that would be lost. */
 export class BackupChoice {
-    #oldCode = Object.assign(recoveryCodeInput(), { id: "old-code" });
+    #oldCode = Object.assign(longCodeInput(), { id: "old-code" });
     #skipsDamage = false;
     #rest = choice({
         text: t("Bring back what is left"), isOn: false,

@@ -5,8 +5,7 @@ import { isSameDevice } from "../../encryption/chain.js";
 import { t } from "../../languages/text.js";
 import { keysOf, readCode, setPassword, setPasswordByCode } from "../../recovery/code.js";
 import { stored } from "../home/watch.js";
-import { passwordField } from "../login/proof.js";
-import { recoveryCodeInput } from "./code-input.js";
+import { longCodeInput, passwordField } from "../login/proof.js";
 
 // The dialogs of a linked device that take the present recovery code.
 
@@ -26,7 +25,7 @@ export function isCodeProtected(passwordMark) {
  * @param {Home} home
  */
 export function confirmCode({ client, user }) {
-    const code = recoveryCodeInput();
+    const code = longCodeInput();
     openForm({
         title: t("Type your recovery code"), deed: t("Use this code"),
         content: [field(t("Recovery code"), /** @type {any} */ (code),
@@ -52,7 +51,7 @@ export function confirmCode({ client, user }) {
  */
 export function choosePassword({ api, client, user }, reload, needsCode = false) {
     const next = passwordField(t("New password"), "password", "new-password");
-    const code = Object.assign(recoveryCodeInput(), { required: needsCode });
+    const code = Object.assign(longCodeInput(), { required: needsCode });
     openForm({
         title: t("Choose a new password"), deed: t("Set the password"),
         content: [next.element, client.trust.code && field(

@@ -4,8 +4,8 @@ import { make } from "../../elements/make.js";
 import { choice, field } from "../../elements/parts.js";
 import { t, tCount } from "../../languages/text.js";
 import { takeOverVersions, versionsFor } from "../../recovery/restoring.js";
+import { longCodeInput } from "../login/proof.js";
 import { BackupChoice, backupsOf, linkedInOrder } from "./backup-choice.js";
-import { recoveryCodeInput } from "./code-input.js";
 
 // Takes over the chats of retired backups, as after a theft.
 
@@ -13,7 +13,7 @@ import { recoveryCodeInput } from "./code-input.js";
 
 /** @param {Home} home Of a linked device, under any identity. */
 export function askForOldChats(home) {
-    const code = recoveryCodeInput();
+    const code = longCodeInput();
     openForm({
         title: t("Bring back lost chats"), deed: t("Look for backups"),
         content: [field(t("Recovery code"), /** @type {any} */ (code),

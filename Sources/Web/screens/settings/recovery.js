@@ -7,11 +7,10 @@ import { createCode } from "../../recovery/code.js";
 import { adoptCode } from "../../recovery/entries.js";
 import { recover } from "../../recovery/restoring.js";
 import { clock, explain, fullDate } from "../../wording/words.js";
-import { askPassword, signOnOf } from "../login/proof.js";
+import { askPassword, longCodeInput, signOnOf } from "../login/proof.js";
 import { saveAs } from "../media/file-loading.js";
 import { BackupChoice, backupsOf, drawDeletion, drawWaiting } from "./backup-choice.js";
 import { drawBackup, save } from "./backup-section.js";
-import { recoveryCodeInput } from "./code-input.js";
 import { choosePassword, confirmCode } from "./code-proof.js";
 import { askForOldChats } from "./old-chats.js";
 
@@ -97,7 +96,7 @@ export async function showNewCode(home, all, reload, isAfterTheft) {
 export async function askForCode(home, typed = "") {
     const all = await backupsOf(home);
     const backups = new BackupChoice(all.filter(({ needsOldCode }) => needsOldCode), all);
-    const code = recoveryCodeInput();
+    const code = longCodeInput();
     code.value = typed;
     const choices = { removesOthers: true };
     openForm({
