@@ -1,7 +1,7 @@
 import { noteOf } from "../encryption/body.js";
 import { write } from "./drafts.js";
 import { fetchKeys } from "./fetching.js";
-import { isUnchecked } from "./going-back.js";
+import { isUnasked } from "./going-back.js";
 import { linkedAtMs } from "./repair.js";
 import { minute } from "./state.js";
 
@@ -33,7 +33,7 @@ const hasBlocked = (state, user, sinceMs) =>
 
 /** @param {State} state @param {string} user Whether a restore may have lost the reports of another identity. */
 const mayHaveReportedInVain = (state, user) => state.link.restoredAtMs > 0 && user !== state.user
-    && (state.people.get(user)?.hasGoneBack || (state.contacts.get(user) && isUnchecked(state, user)));
+    && (state.people.get(user)?.hasGoneBack || (state.contacts.get(user) && isUnasked(state, user)));
 
 /** @param {State} state @param {any} receipt Without a reader's reports, only its keys can show a loss. */
 export function checkReceipt(state, receipt) {
@@ -51,8 +51,8 @@ export function checkReceipt(state, receipt) {
 
 /** @param {State} state @param {string} chat A person who has lost their devices. */
 export function noteLostDevices(state, chat) {
-    const isUnreported = blocksAt(state, chat) || mayHaveReportedInVain(state, chat);
-    if (isUnreported) state.updates.push({ type: "beyondRepair", chat });
+    const upToMs = blocksAt(state, chat) ? Infinity : mayHaveReportedInVain(state, chat) && state.link.restoredAtMs;
+    if (upToMs) state.updates.push({ type: "beyondRepair", chat, upToMs });
 }
 
 /** @param {State} state @param {Block[]} more It keeps as many as fit into one message. */

@@ -194,7 +194,11 @@ export class Device {
                 const { receipt, groupReceipt, read, error } = action.frame;
                 if (["MAILBOX_FULL", "DISK_FULL"].includes(error?.code)) state.link.full.add(error.to);
                 if (groupReceipt) state.updates.push({ type: "groupReceipt", receipt: groupReceipt });
-                if (receipt) return state.updates.push({ type: "receipt", receipt: checkReceipt(state, receipt) });
+                if (receipt) {
+                    const taken = checkReceipt(state, receipt);
+                    if (taken !== receipt) this.session.forgetReceipt(receipt);
+                    return state.updates.push({ type: "receipt", receipt: taken });
+                }
                 if (read) return state.updates.push({ type: "read", read });
                 break;
             }

@@ -33,6 +33,9 @@ export const isUnchecked = ({ link, people }, user) =>
     link.lossMark > 0 && people.get(user)?.checkedAfterMs !== link.lossMark;
 
 /** @param {State} state @param {string} user */
+export const isUnasked = (state, user) => isUnchecked(state, user) && !isMissing(state, user);
+
+/** @param {State} state @param {string} user */
 export function noteChecked(state, user, hasAccount = true) {
     const checkedAfterMs = state.link.lossMark + Number(!hasAccount);
     if (isUnchecked(state, user)) state.people.change(user, { checkedAfterMs });
@@ -153,7 +156,7 @@ export function beginChecks(state) {
     noteChecked(state, state.user);
     const talkedAtMs = (/** @type {string} */ user) => state.people.get(user)?.talkedAtMs ?? 0;
     state.link.unchecked = state.contacts.entries.map(([user]) => user)
-        .filter((user) => isUnchecked(state, user) && !isMissing(state, user))
+        .filter((user) => isUnasked(state, user))
         .sort((one, other) => talkedAtMs(one) - talkedAtMs(other));
     continueChecks(state);
 }

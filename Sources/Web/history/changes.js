@@ -23,7 +23,7 @@ import { isBarred } from "./writers.js";
  *     { type: "receipt" | "groupReceipt", receipt: any } | { type: "newcomer", chat: string, tells: boolean } |
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
  *     { type: "doubt", chat: string, atMs: number } | { type: "blocked", chat: string } |
- *     { type: "beyondRepair", chat: string } |
+ *     { type: "beyondRepair", chat: string, upToMs: number } |
  *     { type: "restored", chat: string, lostMs: number[] } |
  *     (import("../session/readers.js").Answer & { atMs: number }) |
  *     { type: "identityAccepted", chat: string, reader: string } | { type: "notSentAgain", id: number, chat: string } |
@@ -73,7 +73,7 @@ export class Changes {
             case "receipt":
                 await this.own.takeReceipt(update.receipt);
                 return this.marks.takeReceipt(update.receipt);
-            case "beyondRepair": return this.marks.giveUpUndelivered(update.chat);
+            case "beyondRepair": return this.marks.giveUpUndelivered(update.chat, update.upToMs);
             case "identityAccepted": return this.marks.takeNewIdentity(update.chat, update.reader);
             case "groupReceipt": return this.marks.takeGroupReceipt(update.receipt);
             case "report":

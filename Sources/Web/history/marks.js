@@ -211,12 +211,12 @@ export class Marks {
         for (const [id] of ending.slice(0, -reportsMax)) known.delete(id);
     }
 
-    /** @param {string} chat Stands in for the report that a block or a restore has dropped. */
-    async giveUpUndelivered(chat) {
+    /** @param {string} chat @param {number} upToMs Stands in for the report that a block or a restore has dropped. */
+    async giveUpUndelivered(chat, upToMs) {
         /** @type {Entry[]} */
         const all = await result(this.#entries.index("chat").getAll(IDBKeyRange.bound([chat, 0], [chat, Infinity])));
-        const ids = all.flatMap(({ tick, loss, message }) =>
-            (tick === ticks.sent && (!loss || loss.reason === "restored") && message) || []);
+        const ids = all.flatMap(({ tick, loss, message, atMs }) =>
+            (tick === ticks.sent && atMs <= upToMs && (!loss || loss.reason === "restored") && message) || []);
         await this.takeReport({ chat, reader: chat, state: states.lost, ids });
     }
 

@@ -13,6 +13,8 @@ const receiptsPauseMs = second;
 const typingPauseMs = 3 * second;
 const watchedMax = 256;
 const receiptsMax = 256;
+
+const keyOfReceipt = (/** @type {any} */ { reader, device, stream }) => `${reader} ${device} ${stream}`;
 /** As many as a mailbox keeps. The next connection brings further ones again. */
 const earlyReceiptsMax = 65_536;
 
@@ -337,8 +339,8 @@ export class ClientSession {
 
     /** @param {any} receipt @param {number} nowMs @returns {Action[]} */
     #takeReceipt(receipt, nowMs) {
-        const { reader, device, stream, deliveredUpTo = 0, readUpTo = 0 } = receipt;
-        const key = `${reader} ${device} ${stream}`;
+        const { deliveredUpTo = 0, readUpTo = 0 } = receipt;
+        const key = keyOfReceipt(receipt);
         const due = this.#receipts.get(key);
         this.#receipts.set(key, {
             ...receipt,
@@ -347,6 +349,12 @@ export class ClientSession {
         });
         this.#receiptsAtMs ??= nowMs + receiptsPauseMs;
         return [tell({ receipt })];
+    }
+
+    /** @param {any} receipt Its ticks are not stored, so the next connection must bring it again. */
+    forgetReceipt(receipt) {
+        this.#receipts.delete(keyOfReceipt(receipt));
+        if (this.#receipts.size === 0) this.#receiptsAtMs = null;
     }
 
     /**

@@ -245,7 +245,22 @@ scenario("after a restore, a reader's new identity counts before its receipt", a
     const told = () => alice.updates
         .filter(({ type, receipt }) => type === "beyondRepair" || receipt?.deliveredUpTo === 2);
     await until("she has both", () => told().length > 1);
-    same(told().slice(0, 2).map(({ type }) => type), ["beyondRepair", "receipt"]);
+    same(told().slice(0, 2).map(({ type, upToMs }) => [type, upToMs]), [["beyondRepair", 2], ["receipt", undefined]]);
+});
+
+scenario("a receipt that waits for keys comes again on the next connection", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await tell(alice, bob.name, "first", bob);
+    await alice.connection.ask(({ state }) => noteBlock(state, bob.name, true, Date.now()));
+    const receipts = () => alice.updates.filter(({ receipt }) => receipt?.deliveredUpTo === 2);
+    await tell(alice, bob.name, "second", bob);
+    await until("it has come", () => receipts().length > 0);
+    await alice.skip(2000);
+    await rest(alice);
+    await alice.close();
+    alice.updates.length = 0;
+    await alice.start();
+    await until("it has come again", () => receipts().length > 0);
 });
 
 scenario("sending again: a fast clock does not move the time of linking", async () => {

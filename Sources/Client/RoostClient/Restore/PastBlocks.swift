@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import RoostCore
 import RoostEncryption
 
 /// Keeps the times of the account's blocks, and tells them to its other devices. The nodes keep none.
@@ -88,9 +89,10 @@ struct PastBlocks {
     }
 
     /// Stands in for the report that a block or a restore has dropped.
-    func giveUpUndelivered(to reader: String) throws {
-        let sql: String = "SELECT hash FROM message WHERE conversation = ? AND hash IS NOT NULL AND "
-        let hashes: [Data] = try history.rows(sql + DeletedReaders.isAwaited, [reader]).map { $0[0] }
+    func giveUpUndelivered(to reader: String, upTo time: WallTime) throws {
+        let sql: String = "SELECT hash FROM message WHERE conversation = ? AND time <= ? AND hash IS NOT NULL AND "
+        let values: StatementArguments = [reader, Int64(clamping: time.milliseconds)]
+        let hashes: [Data] = try history.rows(sql + DeletedReaders.isAwaited, values).map { $0[0] }
         try history.receive(Report(.lost, hashes.compactMap { MessageID(Array($0)) }), by: reader, in: reader)
     }
 }

@@ -17,7 +17,7 @@ extension RoostClient {
         case .refused(let draft, _, let text): try history.refused(draft, reason: text)
         case .notSentAgain(let hash, let to): try Restores(history).giveUp(hash, in: to.text)
         case .unplaced(let hash): try Resends(history).unplace(hash)
-        case .beyondRepair(let reader): try PastBlocks(history).giveUpUndelivered(to: reader.text)
+        case .beyondRepair(let reader, let end): try PastBlocks(history).giveUpUndelivered(to: reader.text, upTo: end)
         case .refusedCopy(let author, let time): try RefusedCopies(history).add(from: author.text, firstSentAt: time)
         case .identityAccepted(let other, let groups):
             for group in groups { try history.endRepairs(for: other.text, in: group.text) }

@@ -63,7 +63,7 @@ extension DeviceMachine {
                 if notice == .restoredFromBackup { session.forgetIdleStreams() }
                 if case .newIdentity(let user, _) = notice {
                     step.history.append(.newIdentity(user, groups: encryption.groups(with: user)))
-                    if mayLackReports(of: user) { step.history.append(.beyondRepair(user)) }
+                    if let time = lossOfReports(from: user) { step.history.append(.beyondRepair(user, upTo: time)) }
                 }
                 step.history.append(.notice(notice))
             case .save(let records): changes.formUnion(records)

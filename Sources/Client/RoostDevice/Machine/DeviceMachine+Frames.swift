@@ -40,7 +40,7 @@ extension DeviceMachine {
             let draft = session.stream(to: to.text)?.unsent.first { $0.id == id }?.draft
             if let draft, encryption.composedMessage(draft) != nil { step.effects.append(.accepted(draft)) }
         case .receipt(let receipt):
-            if let user = receipt.reader.user, mayLackReports(of: user) {
+            if let user = receipt.reader.user, lossOfReports(from: user) != nil {
                 guard reports.uncheckedReceipts.count < ReportState.earlyReceiptsMax else { return }
                 reports.uncheckedReceipts.append(receipt)
                 return refreshKeys(of: user)
@@ -63,7 +63,7 @@ extension DeviceMachine {
     mutating func checkedKeys(of user: UserName, known: Int, _ answer: EncryptedSession.Answer) {
         if known > 0, blockedTimes.contains(user.text, at: .max), encryption.keys[user].chain.hasRecovery(after: known)
         {
-            step.history.append(.beyondRepair(user))
+            step.history.append(.beyondRepair(user, upTo: .highest))
         }
         guard !encryption.isFetching(user) else { return }
         switch answer {

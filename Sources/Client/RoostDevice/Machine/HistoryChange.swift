@@ -16,7 +16,7 @@ public enum HistoryChange: Equatable, Sendable {
     /// A message that is sent again has not taken its new place, so receipts for that place do not count.
     case unplaced(MessageID)
     /// A person has lost their devices, and a block or a restore may have dropped their reports.
-    case beyondRepair(UserName)
+    case beyondRepair(UserName, upTo: WallTime)
     /// A message has come again after a restore, from the time of a block. Show nothing, unless another device tells
     /// that the block had ended by then.
     case refusedCopy(from: UserName, firstSentAt: WallTime)

@@ -26,8 +26,9 @@ extension DeviceMachine {
         perform(encryption.report(id, as: .opened, in: conversation))
     }
 
-    func mayLackReports(of user: UserName) -> Bool {
-        blockedTimes.contains(user.text, at: .max) || encryption.mayHaveReportedInVain(user)
+    /// The time up to which a block or a restore may have dropped the reports of a person.
+    func lossOfReports(from user: UserName) -> WallTime? {
+        blockedTimes.contains(user.text, at: .max) ? .highest : encryption.lossOfReports(from: user)
     }
 
     /// Reports a message, unless its author is this account, or the person has seen it on another device.

@@ -33,10 +33,11 @@ extension EncryptedSession {
         }
     }
 
-    /// Whether a restore of this account's home may have lost reports of somebody with another identity.
-    public func mayHaveReportedInVain(_ other: UserName) -> Bool {
-        guard link.restoredAt > 0, other != user else { return false }
-        return hasGoneBack(other) || keys.contacts[other] != nil && isUnchecked(other)
+    /// The restore of this account's home, if it may have lost reports of somebody with another identity.
+    public func lossOfReports(from other: UserName) -> WallTime? {
+        guard link.restoredAt > 0, other != user else { return nil }
+        let isAsked: Bool = people[other]?.history.isAsked(after: link.lossMark) == true
+        return hasGoneBack(other) || keys.contacts[other] != nil && !isAsked ? link.restoredAt : nil
     }
 
     /// The conversations for which a report is not `sent` yet.

@@ -24,7 +24,10 @@ struct NewPasswordCommand: AsyncParsableCommand {
             print("The password is set. To log in: roost chat \(user) --node \(node)")
             do {
                 let directory: DeviceDirectory = try await DeviceDirectory.find(user: user, nodes: [node])
-                guard directory.wasLoggedIn, let client = try await directory.openIfFree() else { return }
+                guard directory.wasLoggedIn else { return }
+                guard let client = try await directory.openIfFree() else {
+                    return Output.warning("the running roost chat may warn of this new password")
+                }
                 try await client.closing { try await own.note(in: client) }
             } catch {
                 Output.warning("roost chat may warn of this new password: \(error)")

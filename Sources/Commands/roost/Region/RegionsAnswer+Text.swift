@@ -34,7 +34,7 @@ extension RegionsAnswer {
             lostNames.isEmpty ? "No group and no contact lists a lost account." : Self.report(on: lostNames)
         guard let undoneReleases else { return lost }
         return "These released names have their former accounts back: \(Self.list(undoneReleases)). A later holder is "
-            + "lost, and out of all groups and contacts. Delete and release them again.\n\(lost)"
+            + "lost, and out of all groups and contacts. Release them again, after deleting the active ones.\n\(lost)"
     }
 
     fileprivate static func report(on lostNames: [String]) -> String {

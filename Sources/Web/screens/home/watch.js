@@ -22,6 +22,8 @@ export const stored = (name) => JSON.parse(localStorage.getItem(`roost ${name}`)
 export class Watch {
     /** Of the present password; empty until the nodes have answered. */
     mark = "";
+    /** @type {string[]} The devices with a login, in the latest answer. */
+    present = [];
     #home;
     #isDue = false;
     #asking = Promise.resolve();
@@ -72,10 +74,10 @@ export class Watch {
         const home = this.#home;
         /** @type {{ devices: { device: string }[], linked: string[], passwordMark?: string }} */
         const { devices, linked, passwordMark } = await home.api.get("devices");
+        const present = this.present = devices.map(({ device }) => device);
         // Release 0.7 has no mark.
         if (!passwordMark || home.isClosed) return;
         this.mark = passwordMark;
-        const present = devices.map(({ device }) => device);
         const { mark, logins = present, newLogins = [], loginAtMs, endedCode } = this.known;
         const added = present.filter((id) => !logins.includes(id) && !isRecoveryCode(id));
         this.know({

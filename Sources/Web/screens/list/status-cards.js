@@ -58,10 +58,10 @@ export function* statusCards(home, upkeep) {
     }
     for (const transfer of upkeep.incoming) yield incomingCard(home, upkeep, transfer);
     for (const transfer of upkeep.outgoing) yield outgoingCard(upkeep, transfer);
-    // The stored logins count only after this page has asked, and while it would hear of a change.
-    const logins = home.watch.mark && !home.isAway ? home.watch.known.logins : [];
+    // A page that is away would not hear of a logout.
+    const logins = home.isAway ? [] : home.watch.present;
     for (const confirmation of upkeep.confirmations) {
-        if (confirmation.isSeen || !logins?.includes(confirmation.device)) continue;
+        if (confirmation.isSeen || !logins.includes(confirmation.device)) continue;
         const close = () => upkeep.handingOver.confirm({ ...confirmation, isSeen: true }).then(() => upkeep.show());
         yield {
             key: confirmation.deleted ? t("Your other device has your chats, but not all messages")
