@@ -81,11 +81,12 @@ def test_a_deletion_counts_in_a_recovery_although_its_device_never_had_the_messa
 
 
 def test_stored_deletions_without_a_message_count_in_a_recovery(family):
-    alice = family.join("alice", "/to alice", "Regretted", "Spam", "Kept")
-    wait_for("their ids", lambda: execute(family, "alice", "SELECT count(hash) FROM message WHERE status") == [(3,)])
+    alice = family.join("alice", "/to alice", "Regretted", "Spam", "Scam", "Kept")
+    wait_for("their ids", lambda: execute(family, "alice", "SELECT count(hash) FROM message WHERE status") == [(4,)])
     leave(alice)
-    inserts = (build.ROOT / "Tests/released/records/lasting-deletions").read_text().splitlines()
-    for insert, text in zip(inserts, [b"Regretted", b"Spam"], strict=True):
+    samples = (build.ROOT / "Tests/released/records" / name for name in ("lasting-deletions", "admins-deletion"))
+    inserts = [line for sample in samples for line in sample.read_text().splitlines()]
+    for insert, text in zip(inserts, [b"Regretted", b"Spam", b"Scam"], strict=True):
         [place] = execute(family, "alice", insert.replace(";", " RETURNING target, conversation, author, time"))
         sql = "UPDATE message SET hash = ?, conversation = ?, author = ?, time = ? WHERE text = ?"
         execute(family, "alice", sql, *place, text)
