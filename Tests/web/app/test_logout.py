@@ -6,7 +6,7 @@ from operators.test_identities import OlderBackup
 
 from . import years
 from .accounts import Account
-from .years import act, make_code
+from .years import make_code
 
 HAS_ALL = "Your other device has all your chats"
 LATER = "It may lack what came after"

@@ -3,21 +3,11 @@ import RoostCore
 /// Reports of messages that this device cannot open. An `ack` makes the nodes say `delivered`, so the author must have
 /// the report first.
 extension EncryptedSession {
-    /// A message of somebody else that this device has stored and not opened.
-    public struct Unopened: Equatable, Sendable {
-        /// The message's id.
-        public let id: MessageID
-        /// Its place.
-        public let place: Incoming.Place
-        /// Whether the answer to a request that is on its way may open it.
-        public let awaitsAnswer: Bool
-    }
-
     /// How often the reports of one person make this device fetch their keys in ten minutes.
     private static let reportFetchesMax = 10
 
     /// The messages that wait for keys or for a repair, without those for clients only.
-    public func unopened(where isWanted: (Incoming.Delivery) -> Bool) -> [Unopened] {
+    public func unopened(where isWanted: (Incoming.Delivery) -> Bool) -> [UnopenedMessage] {
         let isAsking = !link.fetching.isEmpty || !link.groups.fetching.isEmpty
         var waiting = unread.map { (incoming: $0.incoming, awaitsAnswer: isAsking && $0.message == nil) }
         for group in groupItems.keys.sorted() {
@@ -29,7 +19,7 @@ extension EncryptedSession {
             guard !incoming.isControl, incoming.place.from != user, isWanted(incoming.place.delivery),
                 let id = incoming.id
             else { return nil }
-            return Unopened(id: id, place: incoming.place, awaitsAnswer: awaitsAnswer)
+            return UnopenedMessage(id: id, place: incoming.place, awaitsAnswer: awaitsAnswer)
         }
     }
 

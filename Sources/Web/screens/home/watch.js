@@ -74,7 +74,8 @@ export class Watch {
         const home = this.#home;
         /** @type {{ devices: { device: string }[], linked: string[], passwordMark?: string }} */
         const { devices, linked, passwordMark } = await home.api.get("devices");
-        const present = this.present = devices.map(({ device }) => device);
+        const present = devices.map(({ device }) => device);
+        this.present = present;
         // Release 0.7 has no mark.
         if (!passwordMark || home.isClosed) return;
         this.mark = passwordMark;
