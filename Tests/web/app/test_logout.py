@@ -96,3 +96,29 @@ def test_a_backup_that_the_server_does_not_show_has_no_copy(world):
     assert "last copy" not in warning()
     mira.context.route("**/v1/me/backup", lambda route: route.abort())
     assert "last copy" in warning()
+
+
+def test_the_card_of_chats_that_have_come_does_not_pass_for_those_that_go(world):
+    mira = world.person("mira")
+    second, _ = with_a_copy(world, mira)
+    second.see(".card", "All your chats have arrived")
+    mira.page.close()
+    second.go("settings/devices")
+    second.click(".page .row", "To ")
+    second.see(".card", "Your chats are on their way")
+    second.click(".card button", "Stop")
+    second.until("!document.body.innerText.includes('on their way')")
+    assert second.find(".card", "All your chats have arrived").count() == 0
+
+
+@pytest.mark.parametrize(("head", "shown"), [(None, "Nothing yet"), ("earlier", "The server may lack it")])
+def test_the_time_of_a_backup_counts_only_if_the_server_has_it(world, head, shown):
+    mira = world.person("mira")
+    make_code(mira)
+    listing = mira.api("GET", "me/backup")
+    listing["backups"] = [{**backup, "head": head} for backup in listing["backups"] if head]
+    mira.context.route("**/v1/me/backup", lambda route: (
+        route.fulfill(json=listing) if route.request.method == "GET" else route.abort()))
+    mira.go("")
+    mira.go("settings/recovery")
+    assert shown in mira.see(".page .row", "Last change saved").inner_text()

@@ -90,6 +90,8 @@ export class Upkeep {
     /** @param {string} device */
     async handOver(device) {
         await this.handingOver.begin(device);
+        // Their cards would hide this transfer, and pass for its result.
+        for (const old of this.incoming) if (old.state === "done") await this.takingOver.end(old.device);
         this.wake();
         this.show();
     }

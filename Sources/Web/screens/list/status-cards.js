@@ -56,8 +56,8 @@ export function* statusCards(home, upkeep) {
             yes: [t("Make room"), () => go("settings", "storage")], no: [t("Not now"), know],
         };
     }
-    for (const transfer of upkeep.incoming) yield incomingCard(home, upkeep, transfer);
     for (const transfer of upkeep.outgoing) yield outgoingCard(upkeep, transfer);
+    for (const transfer of upkeep.incoming) yield incomingCard(home, upkeep, transfer);
     // A page that is away would not hear of a logout.
     const logins = home.isAway ? [] : home.watch.present;
     for (const confirmation of upkeep.confirmations) {

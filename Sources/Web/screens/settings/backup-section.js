@@ -17,8 +17,12 @@ export async function drawBackup(home, reload) {
     const { savedAtMs, leftOut, unsaved = [], code } = state;
     const line = (/** @type {string} */ name, /** @type {string} */ value) => make("div", { class: "row" },
         make("span", { class: "grow" }, name, make("span", { class: "hint" }, value)));
-    const saved = savedAtMs && code === home.client.trust.code
-        ? t("{date}, {time}", { date: fullDate(savedAtMs), time: clock(savedAtMs) }) : t("Nothing yet");
+    const stored = used.backups.find((/** @type {any} */ { device }) => device === home.account.device);
+    // A restore of the server can bring an earlier one back. A backup that is being saved has a later one.
+    const isThere = [state, await backupState(home.client)].some(({ head }) => head === stored?.head);
+    const saved = !savedAtMs || !stored || code !== home.client.trust.code ? t("Nothing yet")
+        : isThere ? t("{date}, {time}", { date: fullDate(savedAtMs), time: clock(savedAtMs) })
+        : t("The server may lack it. Choose “Back up now”.");
     const status = make("p", { class: "hint", role: "status" });
     /** @param {import("../../recovery/saving.js").Omissions} change The first backup makes room for the second. */
     const omit = async (change) => {
