@@ -129,6 +129,7 @@ export class Device {
             if (isAwaited) write(state, state.user, { type: "blocks", blocks: [] });
         }
         await announceDevices(state);
+        session.heldReaders = new Set(state.link.receipts.keys());
         /** @type {Action[]} */
         const posted = [];
         // Without `ack` the backlog waits on the nodes, until the keys for its beginning are here.
@@ -194,11 +195,7 @@ export class Device {
                 const { receipt, groupReceipt, read, error } = action.frame;
                 if (["MAILBOX_FULL", "DISK_FULL"].includes(error?.code)) state.link.full.add(error.to);
                 if (groupReceipt) state.updates.push({ type: "groupReceipt", receipt: groupReceipt });
-                if (receipt) {
-                    const taken = checkReceipt(state, receipt);
-                    if (taken !== receipt) this.session.forgetReceipt(receipt);
-                    return state.updates.push({ type: "receipt", receipt: taken });
-                }
+                if (receipt) return state.updates.push({ type: "receipt", receipt: checkReceipt(state, receipt) });
                 if (read) return state.updates.push({ type: "read", read });
                 break;
             }

@@ -13,8 +13,6 @@ const receiptsPauseMs = second;
 const typingPauseMs = 3 * second;
 const watchedMax = 256;
 const receiptsMax = 256;
-
-const keyOfReceipt = (/** @type {any} */ { reader, device, stream }) => `${reader} ${device} ${stream}`;
 /** As many as a mailbox keeps. The next connection brings further ones again. */
 const earlyReceiptsMax = 65_536;
 
@@ -27,6 +25,8 @@ const accountNonce = "119225732132467";
  * The client's side of the protocol, without clock, socket and database. Every event returns the actions that follow.
  */
 export class ClientSession {
+    /** @type {Set<string>} Their ticks are not stored yet, so the next connection must bring them again. */
+    heldReaders = new Set();
     /** @type {"offline" | "greeting" | "online" | "stopped"} */
     #link = "offline";
     /** The latest counts of each group in which another member is ahead of this device. */
@@ -339,8 +339,8 @@ export class ClientSession {
 
     /** @param {any} receipt @param {number} nowMs @returns {Action[]} */
     #takeReceipt(receipt, nowMs) {
-        const { deliveredUpTo = 0, readUpTo = 0 } = receipt;
-        const key = keyOfReceipt(receipt);
+        const { reader, device, stream, deliveredUpTo = 0, readUpTo = 0 } = receipt;
+        const key = `${reader} ${device} ${stream}`;
         const due = this.#receipts.get(key);
         this.#receipts.set(key, {
             ...receipt,
@@ -351,12 +351,6 @@ export class ClientSession {
         return [tell({ receipt })];
     }
 
-    /** @param {any} receipt Its ticks are not stored, so the next connection must bring it again. */
-    forgetReceipt(receipt) {
-        this.#receipts.delete(keyOfReceipt(receipt));
-        if (this.#receipts.size === 0) this.#receiptsAtMs = null;
-    }
-
     /**
      * Reports which receipts are stored, at most once a second.
      *
@@ -365,9 +359,11 @@ export class ClientSession {
      */
     #sayReceipts(nowMs) {
         if (this.#receiptsAtMs === null || nowMs < this.#receiptsAtMs) return [];
-        const due = [...this.#receipts].slice(0, receiptsMax);
+        const due = [...this.#receipts].filter(([, { reader }]) => !this.heldReaders.has(reader))
+            .slice(0, receiptsMax);
         for (const [key] of due) this.#receipts.delete(key);
         this.#receiptsAtMs = this.#receipts.size > 0 ? nowMs + receiptsPauseMs : null;
+        if (due.length === 0) return [];
         // The ticks must be on disk first: nobody repeats them later.
         return [this.#changes.save(), write({ receiptsKnown: { receipts: due.map(([, receipt]) => receipt) } })];
     }

@@ -251,16 +251,21 @@ scenario("after a restore, a reader's new identity counts before its receipt", a
 scenario("a receipt that waits for keys comes again on the next connection", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     await tell(alice, bob.name, "first", bob);
-    await alice.connection.ask(({ state }) => noteBlock(state, bob.name, true, Date.now()));
-    const receipts = () => alice.updates.filter(({ receipt }) => receipt?.deliveredUpTo === 2);
-    await tell(alice, bob.name, "second", bob);
-    await until("it has come", () => receipts().length > 0);
+    await bob.close();
+    alice.say(bob.name, "second");
+    await until("it is sent", () => alice.device.state.drafts.size === 0 && alice.device.state.copies.size > 1);
+    await alice.connection.ask(({ state }) => {
+        noteBlock(state, bob.name, true, Date.now());
+        // No answer comes to this request.
+        state.link.fetching.set(bob.name, false);
+    });
+    await bob.start();
+    const isSecond = (/** @type {any} */ receipt) => receipt?.deliveredUpTo === 2;
+    await until("it is held", () => alice.device.state.link.receipts.get(bob.name)?.some(isSecond));
     await alice.skip(2000);
-    await rest(alice);
     await alice.close();
-    alice.updates.length = 0;
     await alice.start();
-    await until("it has come again", () => receipts().length > 0);
+    await until("it has come again", () => alice.updates.some(({ receipt }) => isSecond(receipt)));
 });
 
 scenario("sending again: a fast clock does not move the time of linking", async () => {

@@ -90,8 +90,10 @@ export class Upkeep {
     /** @param {string} device */
     async handOver(device) {
         await this.handingOver.begin(device);
-        // Their cards would hide this transfer, and pass for its result.
-        for (const old of this.incoming) if (old.state === "done") await this.takingOver.end(old.device);
+        // The card "All your chats have arrived" would pass for the result of this transfer.
+        for (const old of await this.takingOver.open()) {
+            if (old.state === "done" && old.messages === old.all.messages) await this.takingOver.end(old.device);
+        }
         this.wake();
         this.show();
     }

@@ -76,6 +76,7 @@ export class Watch {
         const { devices, linked, passwordMark } = await home.api.get("devices");
         const present = devices.map(({ device }) => device);
         this.present = present;
+        if (!home.isClosed) home.note();
         // Release 0.7 has no mark.
         if (!passwordMark || home.isClosed) return;
         this.mark = passwordMark;

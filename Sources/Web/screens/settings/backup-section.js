@@ -19,7 +19,8 @@ export async function drawBackup(home, reload) {
         make("span", { class: "grow" }, name, make("span", { class: "hint" }, value)));
     const stored = used.backups.find((/** @type {any} */ { device }) => device === home.account.device);
     // A restore of the server can bring an earlier one back. A backup that is being saved has a later one.
-    const isThere = [state, await backupState(home.client)].some(({ head }) => head === stored?.head);
+    const isThere = [state, await backupState(home.client)]
+        .some(({ head, regions }) => head === stored?.head && regions === used.regions?.join());
     const saved = !savedAtMs || !stored || code !== home.client.trust.code ? t("Nothing yet")
         : isThere ? t("{date}, {time}", { date: fullDate(savedAtMs), time: clock(savedAtMs) })
         : t("The server may lack it. Choose “Back up now”.");
