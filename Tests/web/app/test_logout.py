@@ -53,7 +53,8 @@ def test_a_confirmation_covers_nothing_later_and_needs_the_server(world):
     second, jonas = with_a_copy(world, mira)
     second.page.close()
     ask_to_log_out(mira)
-    assert LATER not in mira.see("dialog", "has them all").inner_text()
+    text = mira.see("dialog", "has them all").inner_text()
+    assert LATER not in text and "does not cover what was deleted there" in text
     mira.push("Stay")
     mira.open_chat(jonas.name)
     mira.say("Later")

@@ -42,7 +42,7 @@ async function askBesideOthers(home, others) {
     ] : confirmed ? [
         t("Your messages are deleted here. On {date}, your other device has confirmed that it has them all.",
             { date: fullDate(confirmed.atMs) }),
-        totals(confirmed), cameLater(home, confirmed),
+        totals(confirmed), t("That does not cover what was deleted there since."), cameLater(home, confirmed),
     ] : [
         t("Your messages and files are deleted here. Your other devices may lack the older ones. To be sure, copy "
             + "your chats first."),
