@@ -44,7 +44,11 @@ export function checkReceipt(state, receipt) {
         if (hasBlocked(state, reader, endMs)) state.updates.push({ type: "restored", chat: reader, lostMs });
     }
     if (!blocksAt(state, reader) && !mayHaveReportedInVain(state, reader)) return receipt;
-    state.link.receipts.set(reader, [...state.link.receipts.get(reader) ?? [], receipt].slice(-200));
+    const isCovered = (/** @type {any} */ { device, stream, deliveredUpTo = 0, readUpTo = 0 }) =>
+        device === receipt.device && stream === receipt.stream
+        && deliveredUpTo <= (receipt.deliveredUpTo ?? 0) && readUpTo <= (receipt.readUpTo ?? 0);
+    const earlier = state.link.receipts.get(reader)?.filter((one) => !isCovered(one)) ?? [];
+    state.link.receipts.set(reader, [...earlier, receipt]);
     fetchKeys(state, reader);
     return { ...receipt, deliveredUpTo: 0, readUpTo: 0 };
 }

@@ -92,12 +92,13 @@ export class Device {
     /** Does what is due. */
     async wake() {
         const { state, state: { link, nowMs } } = this;
+        this.session.heldReaders = new Set(link.receipts.keys());
         await this.tell((session) => session.wake(nowMs));
         if (!link.isOnline) return;
         const due = [...link.refetchAtMs].flatMap(([name, atMs]) => (nowMs < atMs ? [] : name));
         for (const name of due) link.refetchAtMs.delete(name);
         // A draft asks again by itself. Without one, nobody needs these keys.
-        const needed = due.filter((name) => !link.keyless.has(name) || state.held.size > 0);
+        const needed = due.filter((name) => !link.keyless.has(name) || state.held.size > 0 || link.receipts.has(name));
         for (const name of needed.filter(isGroup)) fetchGroup(state, name);
         fetchAll(state, needed.filter((name) => !isGroup(name)));
         if (nowMs >= (link.drainedAtMs ?? Infinity) + day) this.#forgetOld();
@@ -129,7 +130,6 @@ export class Device {
             if (isAwaited) write(state, state.user, { type: "blocks", blocks: [] });
         }
         await announceDevices(state);
-        session.heldReaders = new Set(state.link.receipts.keys());
         /** @type {Action[]} */
         const posted = [];
         // Without `ack` the backlog waits on the nodes, until the keys for its beginning are here.
