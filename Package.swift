@@ -202,6 +202,9 @@ let package = Package(
 
         system("Server/Shells/CZlib", pkgConfig: "zlib", debian: "zlib1g-dev"),
         .target(name: "CWebFiles", path: "Sources/Server/Shells/CWebFiles"),
+        .target(
+            name: "COpenAPI", dependencies: [], path: "Sources/Server/Shells/COpenAPI",
+            exclude: ["admin.json", "bot.json", "client.json"]),
         library(
             "Server/Shells/RoostStorage",
             ["RoostCore", "RoostServerCore", "RoostFiles", "RoostLog", "RoostMedia", nioCore, logging]),
@@ -217,7 +220,7 @@ let package = Package(
             [
                 "CWebFiles", "CZlib", "RoostConsensus", "RoostCore", "RoostFiles", "RoostFrameCodec", "RoostFrames",
                 "RoostMedia", "RoostMessages", "RoostPush", "RoostRegisters", "RoostRing", "RoostServerCore",
-                "RoostTransport", "RoostTyping", hummingbird, hummingbirdCore, logging, nioCore,
+                "RoostTransport", "RoostTyping", "COpenAPI", hummingbird, hummingbirdCore, logging, nioCore,
             ]),
         library("Server/Shells/RoostHTTP", ["RoostTLS", nioCore, nioSSL, httpClient]),
         library("Server/Shells/RoostS3", ["RoostCore", "RoostHTTP", nioCore, nioPosix, nioHTTP1, httpClient]),

@@ -15,6 +15,7 @@ extension Attacker {
         "/v1/invitations GET POST", "/v1/invitations/* DELETE", "/v1/keys POST", "/v1/me DELETE GET PATCH",
         "/v1/me/backup GET PATCH", "/v1/me/email DELETE PUT", "/v1/me/identity POST", "/v1/me/keys/* PUT",
         "/v1/me/backup/retired POST",
+        "/v1/openapi.json GET",
         "/v1/me/link GET PUT", "/v1/me/mobile DELETE PUT", "/v1/me/password PUT", "/v1/me/prekey PUT",
         "/v1/me/sso GET PUT", "/v1/media GET OPTIONS POST", "/v1/media/* DELETE GET", "/v1/media/*/link POST",
         "/v1/media/uploads/* DELETE HEAD PATCH", "/v1/messages/* GET", "/v1/password-reset POST", "/v1/push/key GET",

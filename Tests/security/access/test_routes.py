@@ -64,7 +64,7 @@ def tokens(site):
 
 def test_each_route_has_a_row(site):
     source = "".join(path.read_text() for path in SHELLS.rglob("*.swift"))
-    paths = set(re.findall(r'"(/(?:[a-z][a-z0-9/:-]*[a-z0-9]))"', source))
+    paths = set(re.findall(r'"(/(?:[a-z][a-z0-9/:-]*[a-z0-9])(?:\.json)?)"', source))
     found = {tuple(route.split()) for route in routes(site.nodes[0], paths)}
     found -= {(port, path, "HEAD") for port, path, method in found if method == "GET"}
     assert not (new := sorted(found - set(ROWS))), f"add these to routes.txt: {new}"

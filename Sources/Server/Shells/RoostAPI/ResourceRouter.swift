@@ -16,6 +16,7 @@ public enum ResourceRouter {
         let keys: KeyAccess = linked.keys
         let avatars = AvatarKeeping(media: media, access: access)
         var features: [any ClientFeature] = [
+            OpenAPIFile.client,
             SignUpResources(admission: admission),
             KnownClusterResources(registers: access.registers),
             InvitationResources(admission: admission, isForOperators: false),

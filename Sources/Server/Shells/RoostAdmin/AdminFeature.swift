@@ -41,6 +41,8 @@ extension ResourceContext {
     func body<Value: Decodable>(of request: Request) async throws(Denial) -> Value {
         do {
             return try await requestDecoder.decode(Value.self, from: request, context: self)
+        } catch let error as DecodingError {
+            throw .badAdminRequest("the body is not the expected JSON: \(JSONMistake.text(of: error))")
         } catch {
             throw .badAdminRequest("the body is not the expected JSON: see the manual's page about the admin API")
         }

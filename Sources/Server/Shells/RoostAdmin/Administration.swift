@@ -66,6 +66,7 @@ package struct Administration {
             OversightResources(registers: registers, directory: accounts.directory, admission: admission),
             LossResources(exchange: losses, accounts: lostAccounts, logger: logger),
             SettingsResources(settings: settings),
+            OpenAPIResource(),
             AuditResources(audit: port.audit, store: AuditStore(registers: registers)),
             ReadTokenResources(copy: port.readToken, control: control),
             // A restore leaves its stamp before the cluster opens.

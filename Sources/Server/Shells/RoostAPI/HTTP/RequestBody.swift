@@ -19,7 +19,7 @@ public enum RequestBody {
         do {
             return try JSONDecoder().decode(type, from: Data(body.readableBytesView))
         } catch let error as DecodingError {
-            throw Denial.badRequest(text(of: error))
+            throw Denial.badRequest(JSONMistake.text(of: error))
         }
     }
 
@@ -52,15 +52,5 @@ public enum RequestBody {
             }
         }
         return true
-    }
-
-    /// Names the wrong field, but repeats nothing from the body.
-    private static func text(of error: DecodingError) -> String {
-        switch error {
-        case .keyNotFound(let key, _): "\(key.stringValue) is missing"
-        case .typeMismatch(_, let context), .valueNotFound(_, let context):
-            context.codingPath.last.map { "\($0.stringValue) has the wrong type" } ?? "the body must be a JSON object"
-        default: "the body must be a JSON object"
-        }
     }
 }

@@ -36,7 +36,7 @@ struct WebFile: Sendable {
         return files
     }
 
-    private init(path: String, content: [UInt8]) {
+    init(path: String, content: [UInt8]) {
         let isCode = path.hasSuffix(".js") || path.hasSuffix(".css")
         let content = isCode ? WebSource.withoutComments(content) : content
         self.path = path == "/index.html" ? "/" : path

@@ -24,7 +24,7 @@ public enum AdminCaller: Equatable, Sendable {
 
     private static let readable: [String] =
         ["overview", "status", "ring", "ring/progress", "safe-to-stop", "upgrade", "certificate", "drain"]
-        .map { "/admin/v1/\($0)" } + ["/metrics"]
+        .map { "/admin/v1/\($0)" } + ["/metrics", "/admin/v1/openapi.json"]
     /// Each includes the paths below it.
     private static let manageable: [String] =
         ["ring", "drain", "undrain", "user", "users", "import", "invitations", "sign-up", "reports"]

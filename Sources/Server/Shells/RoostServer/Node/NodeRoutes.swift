@@ -7,6 +7,7 @@ import RoostCore
 import RoostOverview
 import RoostRing
 import RoostSettings
+import RoostTransport
 import ServiceLifecycle
 
 /// Joins a node's parts to the HTTP resources of its client port and its admin port.

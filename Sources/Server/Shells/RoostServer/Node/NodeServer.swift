@@ -195,6 +195,7 @@ public struct NodeServer: Sendable {
         let fileLimit = OpenFileLimit.raise()
         var clients = ClientPortConfiguration()
         clients.tls = https.tls
+        clients.origins = AllowedOrigins(settings.access.origins)
         clients.proxies = settings.access.trustedProxies
         clients.connections = ClientPort.bounds(
             fileDescriptors: fileLimit, perAddress: settings.access.connectionsPerAddress)

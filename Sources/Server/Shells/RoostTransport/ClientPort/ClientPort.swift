@@ -8,7 +8,8 @@ import RoostServerCore
 /// One listening port for HTTP resources and for WebSockets at `/v1/connect`.
 ///
 /// hummingbird accepts connections and answers HTTP requests. A connection that upgrades leaves hummingbird: its task
-/// ends, and it lives on as one handler on its event loop, which calls that loop's ``ClientPortDelegate``.
+/// ends, and it lives on as one handler on its event loop, which calls that loop's ``ClientPortDelegate``. If it has
+/// asked for a resource before, the task sleeps until the close: hummingbird cannot give a connection back.
 ///
 /// ```swift
 /// let port = ClientPort(group: group, health: health) { loop in shards[loop].clients }

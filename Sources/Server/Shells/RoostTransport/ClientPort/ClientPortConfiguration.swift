@@ -26,6 +26,8 @@ public struct ClientPortConfiguration: Sendable {
     public var tls: ClientPortTLS?
     /// The proxies whose statements about client addresses are trusted.
     public var proxies = TrustedProxies()
+    /// The pages that may read the refusals and health checks, which the port writes itself.
+    public var origins: AllowedOrigins = AllowedOrigins()
     /// The connection limits; `nil` for none.
     public var connections: ConnectionBounds?
     /// The work that every client may always cause, for each event loop, see `WorkShares`; `nil` for no limits.

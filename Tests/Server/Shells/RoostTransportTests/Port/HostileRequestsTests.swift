@@ -99,7 +99,8 @@ struct HostileRequestsTests {
             "no subprotocol", upgrade(without: "Sec-WebSocket-Protocol"), 400, .unknownSubprotocol,
             says: "roost.v1.json or roost.v1.proto"),
         Attack(
-            "an upgrade after another request", "GET /nowhere HTTP/1.1\r\n\r\n" + RawClient.upgrade(), 400, .badUpgrade,
+            "a wrong upgrade after another request",
+            "GET /nowhere HTTP/1.1\r\n\r\n" + upgrade(without: "Sec-WebSocket-Key"), 400, .badUpgrade,
             says: "HTTP/1.1 404 Not Found"),
         Attack("a path that is not ASCII", "GET /v1/users/é HTTP/1.1\r\n\r\n", 400, .badRequest),
     ]

@@ -25,6 +25,7 @@ extension HTTPEdgeHandler {
             "Content-Type": answer.contentType, "Content-Length": "\(answer.body.readableBytes)",
             "Cache-Control": "no-store",
         ]
+        headers.add(contentsOf: configuration.origins.headers(for: origin))
         if isLast { headers.add(name: "Connection", value: "close") }
         let head = HTTPResponseHead(
             version: .http1_1, status: answer.isGood ? .ok : .serviceUnavailable, headers: headers)

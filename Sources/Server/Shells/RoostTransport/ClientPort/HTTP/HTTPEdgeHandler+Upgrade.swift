@@ -45,7 +45,8 @@ extension HTTPEdgeHandler {
             value: .init(low: Limits.clientOutboundBytesMax / 4, high: Limits.clientOutboundBytesMax))
 
         let pipeline = context.pipeline.syncOperations
-        try pipeline.addHandler(handler)
+        // The handlers of hummingbird may follow. They cannot be removed, and get nothing from this one.
+        try pipeline.addHandler(handler, position: .after(self))
         // Remove the decoder last and one event-loop tick later. It then passes any bytes after the request on to the
         // WebSocket, as a read cycle of their own.
         let encoder = try pipeline.handler(type: HTTPResponseEncoder.self)

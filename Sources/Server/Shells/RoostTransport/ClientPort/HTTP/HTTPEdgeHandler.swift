@@ -6,10 +6,10 @@ import NIOHTTPTypes
 import NIOHTTPTypesHTTP1
 import RoostCore
 
-/// Guards an HTTP connection. The first request decides whether the connection becomes a WebSocket or goes on to
-/// hummingbird. The handler enforces deadlines and limits, and answers violations and health checks itself.
+/// Guards an HTTP connection. Its requests go on to hummingbird, until one upgrades it to a WebSocket. The handler
+/// enforces deadlines and limits, and answers violations and health checks itself.
 ///
-/// It sits between NIO's HTTP/1 codec and hummingbird's. A refusal waits for the responses to earlier requests.
+/// It sits between NIO's HTTP/1 codec and hummingbird's. Refusals and upgrades wait for the earlier responses.
 final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias InboundOut = HTTPServerRequestPart
@@ -23,8 +23,10 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         case checkingHealth(HTTPRequestHead)
         /// A valid upgrade; waits for the end of its request. Ends with this handler's removal.
         case upgrading(HTTPRequestHead, UpgradeRequest.Reading)
-        /// Requests go to hummingbird. Can become `refused`.
+        /// Requests go to hummingbird. Can become `queuedUpgrade` or `refused`.
         case serving
+        /// An upgrade waits for the responses to earlier requests. Then it is treated like a first request.
+        case queuedUpgrade(HTTPRequestHead)
         /// No further requests are passed on. The refusal is written after the earlier responses. Ends with the close.
         case refused(HTTPRefusal, isWritten: Bool)
         /// The last response is written. Ends with the close.
@@ -52,6 +54,8 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
     var state = State.awaitingFirstHead
     /// Whether a health check was answered and nothing has arrived since.
     var isIdle = false
+    /// The `Origin` of the latest request.
+    private(set) var origin: String?
     /// Requests that were passed on and have no complete response yet.
     private var requestsInFlight = 0
     /// The head of the latest request, until its end arrives.
@@ -212,6 +216,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         meter.progressed()
         var part = unwrapInboundIn(data)
         if case .head(var head) = part {
+            origin = head.headers.first(name: "Origin")
             guard ticket == nil else { return refuse(.tooManyRequests, context) }
             guard head.keepASCII() else { return refuse(.pathNotASCII, context) }
             head.useOriginForm()
@@ -234,13 +239,13 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
             upgrade(head, encoding: encoding, bearerToken: token, context)
         case (.serving, .head(let head)):
             guard !awaitsRestore(head) else { return refuse(.restoring, context) }
-            if loop != nil, case .refused(let refusal) = UpgradeRequest.read(head) {
-                refuse(refusal, context)
-            } else if loop != nil, head.path == UpgradeRequest.path {
-                refuse(.upgradeTooLate, context)
-            } else {
-                passOn(head, context)
+            switch loop == nil ? .other : UpgradeRequest.read(head) {
+            case .other: passOn(head, context)
+            case .refused(let refusal): refuse(refusal, context)
+            case .webSocket: state = .queuedUpgrade(head)
             }
+        case (.queuedUpgrade, .end):
+            upgradeIfDue(context)
         case (.serving, .body(let body)):
             transfer?.move(body.readableBytes)
             bodyBytes += transfer == nil ? body.readableBytes : 0
@@ -254,9 +259,17 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
             openHead = nil
             context.fireChannelRead(wrapInboundOut(part))
             requestOrAnswerEnded(context)
-        case (.awaitingFirstHead, .body), (.awaitingFirstHead, .end), (.checkingHealth, _), (.upgrading, _):
+        case (.awaitingFirstHead, .body), (.awaitingFirstHead, .end), (.checkingHealth, _), (.upgrading, _),
+            (.queuedUpgrade, _):
             break
         }
+    }
+
+    private func upgradeIfDue(_ context: ChannelHandlerContext) {
+        guard case .queuedUpgrade(let head) = state, requestsInFlight == 0, !closesAfterAnswer else { return }
+        guard !hasClientLeft else { return context.close(promise: nil) }
+        begin(head, context)
+        handle(.end(nil), context)
     }
 
     private func begin(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
@@ -277,7 +290,12 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
 
     /// A device whose account is not back yet would be told that its token is wrong. The router skips extra slashes.
     private func awaitsRestore(_ head: HTTPRequestHead) -> Bool {
-        loop != nil && health.isRestoring && head.path.drop { $0 == "/" }.hasPrefix("v1/")
+        guard loop != nil, health.isRestoring, head.path.drop(while: { $0 == "/" }).hasPrefix("v1/") else {
+            return false
+        }
+        // After a failed preflight, a page cannot read the refusal of its request.
+        let isPreflight: Bool = head.method == .OPTIONS && head.headers.contains(name: "Access-Control-Request-Method")
+        return !(isPreflight && configuration.origins.allows(head.headers.first(name: "Origin")))
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -297,7 +315,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
             hasClientLeft = true
             switch state {
             case .refused, .ended: return
-            case .awaitingFirstHead, .checkingHealth, .upgrading, .serving: break
+            case .awaitingFirstHead, .checkingHealth, .upgrading, .serving, .queuedUpgrade: break
             }
             if requestsInFlight == 0 { return context.close(promise: nil) }
             context.fireUserInboundEventTriggered(event)
@@ -316,7 +334,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
             return context.close(promise: nil)
         }
         state = .serving
-        // A proxy that reuses connections would otherwise send an upgrade on one that can no longer take it.
+        // A proxy that reuses connections would otherwise leave a sleeping task behind most WebSockets.
         if configuration.proxies.contains(peer) { closesAfterAnswer = true }
         passOn(head, context)
     }
@@ -338,7 +356,7 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         // After a request with an unwanted upgrade, the parser takes no further request.
         if head.method == .CONNECT || !head.headers["Upgrade"].isEmpty { closesAfterAnswer = true }
         setDeadline(.roost(transfer == nil ? configuration.handshakeDeadline : configuration.stallDeadline), context)
-        if transfer?.awaitsContinue == true, requestsInFlight == 1 {
+        if head.awaitsContinue, requestsInFlight == 1 {
             let go = HTTPResponseHead(version: .http1_1, status: .continue)
             context.writeAndFlush(wrapOutboundOut(.head(go)), promise: nil)
         }
@@ -368,9 +386,11 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         case .end:
             hasBegunAnswer = false
             requestsInFlight -= 1
-            if case .serving = state, closesAfterAnswer, requestsInFlight == 0 {
+            let isLast: Bool = closesAfterAnswer && requestsInFlight == 0
+            switch state {
+            case .serving where isLast, .queuedUpgrade where isLast:
                 finish(after: data, promise, context)
-            } else {
+            default:
                 context.write(data, promise: promise)
                 requestOrAnswerEnded(context)
             }
@@ -392,14 +412,17 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
         if isReadingBody { return }
         let inFlight = transfer == nil ? configuration.answerDeadline : configuration.stallDeadline
         setDeadline(.roost(requestsInFlight == 0 ? configuration.idleDeadline : inFlight), context)
+        upgradeIfDue(context)
     }
 
     /// Answers with `refusal` after the responses to earlier requests, then ends the connection.
     func refuse(_ refusal: HTTPRefusal, _ context: ChannelHandlerContext) {
         switch state {
         case .refused, .ended: return
-        case .awaitingFirstHead, .checkingHealth, .upgrading, .serving: break
+        case .awaitingFirstHead, .checkingHealth, .upgrading, .serving, .queuedUpgrade: break
         }
+        var refusal: HTTPRefusal = refusal
+        refusal.headers.add(contentsOf: configuration.origins.headers(for: origin))
         state = .refused(refusal, isWritten: false)
         outcome.succeed(.taken)
         setDeadline(.roost(configuration.answerDeadline), context)
@@ -441,14 +464,15 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
 
     private func deadlinePassed(_ context: ChannelHandlerContext) {
         switch state {
-        case .serving where requestsInFlight > 0 && transfer?.isMoving() == true:
+        case .serving where requestsInFlight > 0 && transfer?.isMoving() == true,
+            .queuedUpgrade where requestsInFlight > 0 && transfer?.isMoving() == true:
             // There are new bytes to send, so their number may have grown.
             unsentBytes = .max
             setDeadline(.roost(configuration.stallDeadline), context)
         case .awaitingFirstHead where isIdle: context.close(promise: nil)
         case .awaitingFirstHead, .checkingHealth, .upgrading: refuse(.timeout, context)
         case .serving where isReadingBody: refuse(.timeout, context)
-        case .serving, .refused, .ended:
+        case .serving, .queuedUpgrade, .refused, .ended:
             guard isSendingFile(context) else { return context.close(promise: nil) }
             setDeadline(.roost(configuration.stallDeadline), context)
         }
@@ -463,6 +487,11 @@ final class HTTPEdgeHandler: ChannelDuplexHandler, RemovableChannelHandler {
 }
 
 extension HTTPRequestHead {
+    /// Whether the client waits for `100 Continue` before it sends the body. HTTP/1.0 does not know that status.
+    fileprivate var awaitsContinue: Bool {
+        version == .http1_1 && headers.first(name: "Expect")?.lowercased() == "100-continue"
+    }
+
     /// The work of the request, in units of `WorkShares`.
     fileprivate var work: Int {
         guard method == .GET || method == .HEAD else { return Limits.changeRequestWork }
@@ -471,9 +500,6 @@ extension HTTPRequestHead {
 }
 
 extension HTTPRefusal {
-    fileprivate static let upgradeTooLate = HTTPRefusal(
-        status: .badRequest, code: .badUpgrade, text: "only the first request of a connection can upgrade it")
-
     fileprivate static let pathNotASCII = HTTPRefusal(
         status: .badRequest, code: .badRequest, text: "the path must be ASCII: encode other characters as %XX")
 

@@ -11,8 +11,6 @@ struct MediaTransfer {
     /// once and then nothing for minutes, so that a slow client would seem to stall.
     private static let unsentBytesMax = 128 * 1024
 
-    /// Whether the client waits for `100 Continue` before it sends the file.
-    let awaitsContinue: Bool
     private var bytes = 0
 
     /// Begins to count; `nil` if the request is for another resource.
@@ -20,7 +18,6 @@ struct MediaTransfer {
         let path = head.path
         let isMedia: Bool = path == MediaTransfer.path || path.hasPrefix(MediaTransfer.path + "/")
         guard isMedia || bulkPrefixes.contains(where: { path.hasPrefix($0) }) else { return nil }
-        awaitsContinue = head.headers.first(name: "Expect")?.lowercased() == "100-continue"
     }
 
     /// Makes the progress of a slow client visible.

@@ -2,7 +2,7 @@ import Foundation
 import NIOHTTP1
 import RoostFrameCodec
 
-/// Classifies the first request of a connection.
+/// Tells upgrades from other requests.
 package enum UpgradeRequest {
     /// The path of the WebSocket resource.
     static let path = "/v1/connect"
