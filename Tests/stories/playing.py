@@ -8,10 +8,12 @@ import subprocess
 import time
 
 from harness.waiting import PATIENCE
+from operators.single_sign_on.app import App
 
 from . import access_checks, message_checks
 from .model import NAMES
 from .provider import SignOn
+from .sites import knows
 from .step import Declined
 from .steps.accounts import Enable
 from .steps.devices import NewIdentity, UseCode
@@ -48,6 +50,8 @@ def begin(world, story):
         world.release = os.environ.get("TESTED_OLDER_NODE", world.roost)
     if "connect_sign_on" in kinds:
         world.sign_on = SignOn(world, world.sites["europe"].port + 90)
+    if "visit_app" in kinds and knows(world.release, "node", "--app-login-keys"):
+        world.app = App(world.folder)
     # Regions need cluster version 9.
     world.begin(is_older="upgrade" in kinds and "link_region" not in kinds[:kinds.index("upgrade")])
 

@@ -61,6 +61,8 @@ class Site:
             # The provider sends people back to the page.
             settings.remove("--no-web")
             settings += [*self.world.sign_on.settings, "--public-url", f"http://127.0.0.1:{self.port}"]
+        if self.world.app:
+            settings += self.world.app.settings
         # Further nodes take the ports between those of the first three.
         port = self.port if len(self.nodes) < 3 else self.port - 25
         node = nodes.Node(self.world.roost, folder, len(self.nodes), port, seed, settings)

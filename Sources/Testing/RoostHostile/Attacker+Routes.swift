@@ -14,7 +14,7 @@ extension Attacker {
         "/v1/groups/*/members POST", "/v1/groups/*/members/* DELETE PUT", "/v1/groups/*/preview POST",
         "/v1/invitations GET POST", "/v1/invitations/* DELETE", "/v1/keys POST", "/v1/me DELETE GET PATCH",
         "/v1/me/backup GET PATCH", "/v1/me/email DELETE PUT", "/v1/me/identity POST", "/v1/me/keys/* PUT",
-        "/v1/me/backup/retired POST",
+        "/v1/me/backup/retired POST", "/v1/me/app-login PUT", "/v1/app/tickets POST", "/v1/app/users POST",
         "/v1/openapi.json GET",
         "/v1/me/link GET PUT", "/v1/me/mobile DELETE PUT", "/v1/me/password PUT", "/v1/me/prekey PUT",
         "/v1/me/sso GET PUT", "/v1/media GET OPTIONS POST", "/v1/media/* DELETE GET", "/v1/media/*/link POST",

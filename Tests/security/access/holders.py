@@ -53,7 +53,7 @@ class Keys:
 class Account:
     def __init__(self, site):
         self.site, self.node, self.name = site, site.nodes[0], os.urandom(6).hex()
-        site.call("users", {"name": self.name, "password": PASSWORD})
+        self.create()
         self.phone, self.laptop, self.login = (Keys(site.log_in(self.name, PASSWORD)) for _ in range(3))
         self.code, self.chain = Keys(), [text("Roost 1 chain") + text(self.name)]
         self.owner = Holder(self, self.phone, PASSWORD, self.phone)
@@ -69,6 +69,9 @@ class Account:
             "reset link": nothing.also(secret=self.operate("reset")["code"]),
             "operator": nothing.also(secret=admin_token(self.node))}
 
+    def create(self):
+        self.site.call("users", {"name": self.name, "password": PASSWORD})
+
     def operate(self, verb):
         path = "user" if verb in ("disable", "delete") else f"users/{self.name}/{verb}"
         answer = admin(self.node, path, {"user": self.name, "action": verb})
@@ -77,6 +80,21 @@ class Account:
 
     def take_back(self):
         assert self.owner.also(secret=self.operate("take-back")["code"]).reset()
+
+
+class AppAccount(Account):
+    """An app has made it. It has got a password, and was connected to the app again."""
+
+    def create(self):
+        self.subject, site = self.name, self.site
+        login, ticket = site.enter(self.subject), site.ticket(self.subject, fresh=True)["ticket"]
+        self.name, token = login["user"], login["token"]
+        assert not site.call("me/password", {"password": ticket, "newPassword": PASSWORD}, token, "PUT")
+        assert not site.call("me/app-login", {"ticket": ticket, "password": PASSWORD}, token, "PUT")
+        assert not site.call("sessions", token=token, method="DELETE")
+
+    def holder(self, **claims):
+        return self.holders["login"].also(secret=self.site.ticket(self.subject, **claims)["ticket"])
 
 
 @dataclasses.dataclass

@@ -1,10 +1,11 @@
 """Each cell of the manual's table of proofs, on a real node."""
 
 import base64
+import time
 
 import pytest
 
-from .holders import DEEDS, NEW, PASSWORD, REMOVE, SIGNED, TABLE, Account, Keys, does, encoded, text
+from .holders import DEEDS, NEW, PASSWORD, REMOVE, SIGNED, TABLE, Account, AppAccount, Keys, does, encoded, text
 
 pytestmark = pytest.mark.needs("openssl")
 
@@ -33,6 +34,17 @@ def test_an_ended_proof_does_nothing(site, proof, end):
     else:
         account.operate(end)
     assert possible(account.holders[proof]) == []
+
+
+def test_an_apps_token_does_what_sign_on_does(site):
+    found = {deed: does(AppAccount(site).holder(fresh=True), deed) for deed in DEEDS}
+    assert found == {deed: cell == "yes" for deed, cell in TABLE["sign-on"].items()}
+
+
+@pytest.mark.parametrize("age", [None, 600, -600])
+def test_an_apps_token_without_a_recent_auth_time_only_logs_in(site, age):
+    holder = AppAccount(site).holder(auth_time=age and int(time.time()) - age)
+    assert possible(holder) == ["log in", "log a linked device out"]
 
 
 def test_a_device_that_is_logged_out_but_still_in_the_chain_does_nothing(site):

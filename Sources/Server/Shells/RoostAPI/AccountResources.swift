@@ -37,6 +37,8 @@ package struct AccountResources: ClientFeature {
         var signature: Data?
         /// An existing device of the account, which the new one replaces.
         var replace: String?
+        /// Whether the node chooses that device, if the account has no room.
+        var makeRoom: Bool?
         /// From the answer to this client's last login.
         var devicePass: String?
         /// The user's name for the device.
@@ -58,13 +60,15 @@ package struct AccountResources: ClientFeature {
         let device: String
         let token: String
         let devicePass: String
+        /// The device that the node has chosen to make room.
+        var replaced: String?
     }
 
-    package init(admission: Admission, signOn: SignOn? = nil) {
+    package init(admission: Admission, signOn: SignOn? = nil, hasApp: Bool = false) {
         (self.admission, access) = (admission, admission.access)
+        let tickets: SignOnAccess = SignOnAccess(settings: signOn, accounts: admission.access, hasApp: hasApp)
         passwords = PasswordCheck(
-            passwords: admission.random, access: admission.access,
-            signOn: signOn.map { SignOnAccess(settings: $0, accounts: admission.access) })
+            passwords: admission.random, access: admission.access, signOn: signOn != nil || hasApp ? tickets : nil)
         linked = LinkedDevices(keys: KeyAccess(registers: admission.registers), passwords: passwords)
     }
 
@@ -134,6 +138,9 @@ package struct AccountResources: ClientFeature {
         guard known == nil || replaced == nil else {
             throw Denial.badRequest("device and replace exclude each other: give only one")
         }
+        guard body.makeRoom != true || known ?? replaced == nil else {
+            throw Denial.badRequest("makeRoom excludes device and replace: give only one")
+        }
         let deviceName = try AccountResources.deviceName(body.deviceName)
         // No account can have such a name, and that is no secret.
         guard let name = Typed.name(body.name) else { throw Denial.wrongCredentials }
@@ -158,19 +165,36 @@ package struct AccountResources: ClientFeature {
         }
 
         let (token, device) = newToken(for: account.name, device: known, called: deviceName)
-        if let signOn = passwords.signOn?.settings {
-            if let replaced, signOn.confirmsByPassword, SignOnTicket(body.password) != nil,
-                try await linked.all(of: name).contains(replaced)
-            {
-                throw Denial.ticketConfirmsNothing
-            }
-            try await SignOnLogins(settings: signOn, accounts: access).admit(device, to: account, by: body.password) {
-                try await add(device, to: account, inPlaceOf: replaced)
-            }
-        } else {
+        let spare: DeviceID? = body.makeRoom == true ? try await linked.spare(of: account) : nil
+        do {
+            try await admit(device, to: account, inPlaceOf: replaced ?? spare, by: body.password)
+        } catch let denial as Denial
+            where body.makeRoom == true && [.tooManyDevices, .unknownDevice].contains(denial.code)
+        {
+            // Another login has taken the place. The client repeats its request.
+            throw Denial.overloaded
+        }
+        var session: Session = answer(token, of: account)
+        session.replaced = spare.map { String($0) }
+        return try .uncached(session, status: .created, request, context)
+    }
+
+    /// Adds a device within the rules of the provider, if there is one. `proof` is the checked password or ticket.
+    private func admit(_ device: Account.Device, to account: Account, inPlaceOf replaced: DeviceID?, by proof: String)
+        async throws
+    {
+        guard let signOn = passwords.signOn, let settings = signOn.settings else {
+            return try await add(device, to: account, inPlaceOf: replaced)
+        }
+        let ticket: SignOnTicket? = signOn.ticket(in: proof)
+        if let replaced, let ticket, !signOn.mayConfirm(ticket),
+            try await linked.all(of: account.name).contains(replaced)
+        {
+            throw Denial.ticketConfirmsNothing
+        }
+        try await SignOnLogins(settings: settings, accounts: access).admit(device, to: account, by: ticket) {
             try await add(device, to: account, inPlaceOf: replaced)
         }
-        return try .uncached(answer(token, of: account), status: .created, request, context)
     }
 
     /// Adds a device, or renews the token of an existing one. If there are too many, the error lists them.
@@ -183,7 +207,7 @@ package struct AccountResources: ClientFeature {
         } catch {
             if error == .changedMeanwhile { throw .wrongCredentials }
             guard error.code == .tooManyDevices else { throw error }
-            throw .tooManyDevices(listing: account.devices)
+            throw .tooManyDevices(listing: account.devices, linked: try await linked.all(of: account.name))
         }
     }
 

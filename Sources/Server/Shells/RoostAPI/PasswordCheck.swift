@@ -5,7 +5,7 @@ import RoostTransport
 struct PasswordCheck: Sendable {
     let passwords: any PasswordService
     let access: AccountAccess
-    /// With single sign-on, a ticket can stand for the password.
+    /// With single sign-on or an app's login, a ticket can stand for the password.
     var signOn: SignOnAccess?
 
     var limits: RequestLimits { access.limits }
@@ -13,11 +13,11 @@ struct PasswordCheck: Sendable {
     /// Throws unless the password or ticket lets a device log in to the account.
     func logIn(_ text: String, to account: Account?, counting key: LimitKey, client: LimitKey) async throws(Denial) {
         let person: Account? = account?.isPerson == true ? account : nil
-        if let signOn, let ticket = SignOnTicket(text) {
+        if let signOn, let ticket = signOn.ticket(in: text) {
             try limits.take(.login, key)
             return try await signOn.check(ticket, for: person, mustBeFresh: false)
         }
-        guard signOn?.settings.isOnlyLogin != true else { throw .passwordsOff }
+        guard signOn?.isOnlyLogin != true else { throw .passwordsOff }
         try await check(text, person?.password, counting: key, client: client)
     }
 
@@ -64,7 +64,7 @@ struct PasswordCheck: Sendable {
     /// elsewhere cannot block the owner.
     private func confirm(_ password: String?, of caller: AccountAccess.Caller) async throws(Denial) {
         guard let password else { throw .passwordNeeded }
-        if let signOn, let ticket = SignOnTicket(password) {
+        if let signOn, let ticket = signOn.ticket(in: password) {
             try await signOn.check(ticket, for: caller.account, mustBeFresh: true)
         } else {
             let key = LimitKey.device(caller.name, caller.device)

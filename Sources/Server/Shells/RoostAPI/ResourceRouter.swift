@@ -7,11 +7,11 @@ public enum ResourceRouter {
     /// Creates the router with the features of accounts, keys, groups and mailboxes, and with `others`.
     package static func make(
         admission: Admission, mailboxes: any MailboxService, media: (any MediaService)?, push: any PushProvider,
-        departures: [any AccountDeparture], signOn: SignOn? = nil, allowedOrigins: AllowedOrigins,
-        others: [any ClientFeature]
+        departures: [any AccountDeparture], signOn: SignOn? = nil, app: (any AppLoginProvider)? = nil,
+        allowedOrigins: AllowedOrigins, others: [any ClientFeature]
     ) -> Router<ResourceContext> {
         let (access, groups): (AccountAccess, GroupAccess) = (admission.access, admission.groups)
-        let accounts = AccountResources(admission: admission, signOn: signOn)
+        let accounts = AccountResources(admission: admission, signOn: signOn, hasApp: app != nil)
         let (check, linked): (PasswordCheck, LinkedDevices) = (accounts.passwords, accounts.linked)
         let keys: KeyAccess = linked.keys
         let avatars = AvatarKeeping(media: media, access: access)
@@ -28,7 +28,8 @@ public enum ResourceRouter {
                 ending: AccountDeletion(registers: access.registers, media: media, departures: departures)),
             DeviceResources(access: access, linked: linked),
             PeopleResources(access: access, mailboxes: mailboxes),
-            KeyResources(access: access, keys: keys, passwords: check),
+            // A gateway that is older than the app's login expects a device in each event.
+            KeyResources(access: access, keys: keys, passwords: check, push: app == nil ? nil : push),
             LinkResources(access: access, keys: keys),
             GroupResources(access: groups, avatars: avatars),
             GroupMemberResources(access: groups),
@@ -38,6 +39,9 @@ public enum ResourceRouter {
             PushResources(access: access, linked: linked, provider: push),
         ]
         if let signOn = SignOnResources(passwords: check, admission: admission) { features.append(signOn) }
+        if let app, let tickets = check.signOn {
+            features.append(AppLoginResources(app: app, access: tickets, passwords: check, admission: admission))
+        }
         if let media {
             let transfers = TransferShares()
             features += [

@@ -2,12 +2,12 @@ import Foundation
 import JWTKit
 
 /// The claims of an ID token, and their checks (OpenID Connect Core 1.0, section 3.1.3.7). A logout token and the
-/// answer of UserInfo have the same form.
+/// answer of UserInfo have the same form, and so has an app's token.
 package struct IDToken: JWTPayload {
     /// How far the clocks of node and provider may differ, in seconds.
-    private static let leeway: TimeInterval = 60
+    static let leeway: TimeInterval = 60
     /// How long an authentication counts as fresh, in seconds.
-    private static let freshFor: TimeInterval = 300
+    static let freshFor: TimeInterval = 300
 
     /// A claim of any type. JWTKit's `AudienceClaim` ends the process on an empty list, so it cannot decode `aud`.
     private enum Claim: Codable, Sendable {
@@ -60,7 +60,11 @@ package struct IDToken: JWTPayload {
         return Date(timeIntervalSince1970: seconds)
     }
 
-    private var audiences: [String] {
+    func has(_ name: String) -> Bool { claims[name] != nil }
+
+    var subject: String? { filled("sub").flatMap { $0.utf8.count <= 255 ? $0 : nil } }
+
+    var audiences: [String] {
         if case .texts(let texts)? = claims["aud"] { return texts }
         return text("aud").map { [$0] } ?? []
     }
@@ -101,9 +105,7 @@ package struct IDToken: JWTPayload {
     {
         try check(issuer: issuer, client: client)
         guard text("nonce") == attempt.nonce else { throw .badToken("it has the nonce of another login") }
-        guard let subject = text("sub"), (1...255).contains(subject.utf8.count) else {
-            throw .badToken("it has no subject")
-        }
+        guard let subject = self.subject else { throw .badToken("it has no subject") }
         if attempt.isFresh, let time = date("auth_time"), time < now - Self.freshFor {
             throw .badToken("the provider has not asked the person again")
         }

@@ -9,6 +9,15 @@ public enum OIDCFailure: Error, Equatable, Sendable {
     /// Too many requests are waiting for the provider.
     case busy
 
+    /// What is wrong.
+    public var reason: String {
+        switch self {
+        case .unusable(let reason), .badToken(let reason): reason
+        case .badCode: "the provider does not accept the code"
+        case .busy: "too many requests wait for the provider"
+        }
+    }
+
     /// The token is not the provider's.
     public static let unsigned: OIDCFailure = .badToken("none of the provider's published keys has signed it")
 }

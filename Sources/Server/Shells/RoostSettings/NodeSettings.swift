@@ -71,6 +71,8 @@ public struct NodeSettings: Equatable, Sendable {
     public var acme = ACMESettings()
     /// Single sign-on.
     public var oidc = OIDCSettings()
+    /// Login by the token of an app.
+    public var appLogin: AppLoginSettings = AppLoginSettings()
     /// `open`, `invitation` or `closed`: who may create an account while the cluster has stored no mode.
     public var signUp = "open"
     package var push = PushSettings()
@@ -146,6 +148,7 @@ public struct NodeSettings: Equatable, Sendable {
         try tls.check()
         try acme.check(beside: tls)
         try oidc.check()
+        try appLogin.check()
         try push.check()
         try relay.check()
         guard !dataDirectory.isEmpty else { throw .invalid("data", "", "the path of a directory") }

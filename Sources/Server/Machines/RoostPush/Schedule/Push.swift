@@ -1,7 +1,7 @@
 import RoostCore
 import RoostMailbox
 
-/// A notice for one device, by one service.
+/// A notice for one device, by one service, or the webhook's notice of a person without keys.
 public struct Push: Equatable, Sendable {
     /// All that a push tells the device.
     public enum Kind: String, CaseIterable, Sendable {
@@ -21,7 +21,7 @@ public struct Push: Equatable, Sendable {
 
     /// The user.
     public let user: Address
-    /// The device.
+    /// The device; 0 for a person without keys.
     public let device: DeviceID
     /// The reason.
     public let kind: Kind
@@ -48,12 +48,25 @@ public struct Push: Equatable, Sendable {
         endsAt = expires ? min(end, WallTime(clamping: UInt64(device.expiry.seconds) * 1000)) : end
     }
 
+    init(forKeyless user: Address, at time: WallTime) {
+        (self.user, device, kind, subscription) = (user, DeviceID(0), .waiting, nil)
+        (causedAt, endsAt) = (time, time + .days(1))
+    }
+
+    /// Whether it is about a person without keys.
+    public var isForKeyless: Bool { device.rawValue == 0 }
+
+    /// The day of its cause, in UTC since 1970.
+    var day: UInt64 { causedAt.milliseconds / 86_400_000 }
+
     /// The service that carries it.
     public var service: PushService { subscription?.service ?? .webhook }
 
     /// Identifies the event. Retries have the same id, and every owner derives the same one from the same message.
+    /// For a person without keys, every node derives the same one on the same day.
     public var id: String {
-        Base64URL.encode(SHA256.hash(Array("\(user) \(device) \(kind.rawValue) \(causedAt)".utf8))[..<18])
+        let cause: String = isForKeyless ? "\(day)" : "\(causedAt)"
+        return Base64URL.encode(SHA256.hash(Array("\(user) \(device) \(kind.rawValue) \(cause)".utf8))[..<18])
     }
 
     /// The time until it becomes useless, at most 7 days.

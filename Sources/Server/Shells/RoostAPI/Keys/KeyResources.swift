@@ -10,6 +10,8 @@ struct KeyResources: ClientFeature {
     let access: AccountAccess
     let keys: KeyAccess
     let passwords: PasswordCheck
+    /// Hears of people whose keys are wanted, and who have none.
+    let push: (any PushProvider)?
 
     struct Keys: ResponseEncodable {
         struct DevicePrekey: Encodable {
@@ -93,6 +95,7 @@ struct KeyResources: ClientFeature {
             ? caller.account : try await access.person(named: name, for: caller.name, counting: .misses)
         // Messages of a deleted account may still wait. Their readers get its chain; who has it learns of the deletion.
         guard let published = try await keys.keys(of: name), account != nil || from < published.length else {
+            if name != caller.name, account?.state == .active { push?.noteKeyless(name) }
             throw account == nil ? Denial.unknownUser : Denial.noKeys
         }
         let entries = try await keys.entries(of: name, published, from: from)

@@ -10,6 +10,16 @@ struct LinkedDevices: Sendable {
         try await keys.keys(of: name)?.devices.map(\.id) ?? []
     }
 
+    /// The device that makes room for a new one; `nil` if there is room. A linked one goes last, so that logins from
+    /// private windows do not push out the only device with keys.
+    func spare(of account: Account) async throws(Denial) -> DeviceID? {
+        guard account.devices.count >= Limits.devicesMax else { return nil }
+        let linked: [DeviceID] = try await all(of: account.name)
+        let others: [Account.Device] = account.devices.filter { !linked.contains($0.id) }
+        let candidates: [Account.Device] = others.isEmpty ? account.devices : others
+        return candidates.min { max($0.seenAt, $0.addedAt) < max($1.seenAt, $1.addedAt) }?.id
+    }
+
     /// Throws unless the caller may remove or silence a device. For another linked one, it needs the password.
     func allowEnding(
         _ device: DeviceID, by caller: AccountAccess.Caller, password: () async throws -> String?

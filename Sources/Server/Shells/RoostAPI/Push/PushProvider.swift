@@ -1,3 +1,4 @@
+import RoostCore
 import RoostPush
 
 /// What the resources need to know about the node's push services.
@@ -10,4 +11,7 @@ public protocol PushProvider: Sendable {
 
     /// Why no push to this subscription could ever succeed; `nil` if one could.
     func objection(to subscription: PushSubscription) -> String?
+
+    /// Somebody has asked for the keys of a person who has none.
+    func noteKeyless(_ name: UserName)
 }

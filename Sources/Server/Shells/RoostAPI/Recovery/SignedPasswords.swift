@@ -46,7 +46,7 @@ struct SignedPasswords: ClientFeature {
         }
         guard !account.password.isTakenBack else { throw Denial.codeEnded }
         // Somebody whom the provider no longer admits must not get in by a password.
-        if let signOn = passwords.signOn, signOn.settings.isOnlyLogin || account.password.isUnset {
+        if let signOn = passwords.signOn, signOn.isOnlyLogin || account.password.isUnset {
             throw Denial.passwordsOff
         }
         // It changes with the password, so a signature works once.

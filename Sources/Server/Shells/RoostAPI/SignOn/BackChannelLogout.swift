@@ -45,7 +45,7 @@ package struct BackChannelLogout: ClientFeature {
         if let wait = accounts.limits.wait(.lookup, client) { throw accounts.limits.refusal(.lookup, for: wait) }
         let logout: SignOnLogout
         do throws(SignOnFailure) {
-            logout = try await logins.access.settings.provider.logout(token: String(decoding: token, as: UTF8.self))
+            logout = try await logins.settings.provider.logout(token: String(decoding: token, as: UTF8.self))
         } catch {
             try accounts.limits.take(.lookup, client)
             throw .signOn(error)

@@ -2,12 +2,18 @@ import RoostCore
 import RoostTransport
 
 extension Denial {
-    static let badTicket = Denial(
-        .unproven, .signOnFailed, "this login is too old or is another account's: log in at the provider again")
     static let providerNeeded: Denial = Denial(
         .forbidden, .passwordsOff, "your password works again after you have used single sign-on in a browser")
     static let ticketConfirmsNothing: Denial = Denial(
         .forbidden, .badRequest, "this step needs your password: if you have none, ask the operators for a link")
+
+    static func badTicket(of source: SignOnTicket.Source) -> Denial {
+        let advice: String =
+            source == .app
+            ? "get a new ticket. In place of the current password, its token needs auth_time"
+            : "log in at the provider again"
+        return Denial(.unproven, .signOnFailed, "this login is too old or is another account's: \(advice)")
+    }
 
     static func alreadyConnected(to user: String) -> Denial {
         Denial(

@@ -3,13 +3,28 @@ import RoostCore
 import RoostRegisters
 import RoostTransport
 
-/// Reads and changes the tickets of people at the provider, and their ties to accounts.
+/// Reads and changes the tickets of people at the provider or the app, and their ties to accounts.
 struct SignOnAccess: Sendable {
-    let settings: SignOn
+    /// Longer than the creation of an account can take.
+    private static let creationSeconds: Int = 60
+
+    /// `nil` on a node that has only an app.
+    let settings: SignOn?
     let accounts: AccountAccess
+    var hasApp: Bool = false
 
     private var registers: any RegisterService { accounts.registers }
     var ledgers: SignOnLedgers { SignOnLedgers(accounts) }
+
+    var isOnlyLogin: Bool { settings?.isOnlyLogin == true }
+
+    /// The ticket in a text, if this node takes those of its source.
+    func ticket(in text: String) -> SignOnTicket? {
+        SignOnTicket(text).flatMap { ($0.source == .app ? hasApp : settings != nil) ? $0 : nil }
+    }
+
+    /// Whether a ticket may stand for the current password. An app says in each token whether it has asked again.
+    func mayConfirm(_ ticket: SignOnTicket) -> Bool { ticket.source == .app || settings?.confirmsByPassword != true }
 
     /// A person's record stays in the region of the first login.
     private func holder(of person: String) async throws(Denial) -> any RegisterService {
@@ -35,9 +50,9 @@ struct SignOnAccess: Sendable {
 
     /// Throws unless the ticket is valid for this account.
     func check(_ ticket: SignOnTicket, for account: Account?, mustBeFresh: Bool) async throws(Denial) {
-        if mustBeFresh, settings.confirmsByPassword { throw .ticketConfirmsNothing }
+        if mustBeFresh, !mayConfirm(ticket) { throw .ticketConfirmsNothing }
         let found: SignOnVisit = try await visit(of: ticket, mustBeFresh: mustBeFresh)
-        guard let account, found.tie?.holds(account) == true else { throw .badTicket }
+        guard let account, found.tie?.holds(account) == true else { throw .badTicket(of: ticket.source) }
     }
 
     /// The person's account, even if the tie no longer opens it.
@@ -62,7 +77,7 @@ struct SignOnAccess: Sendable {
     /// Call it before a device changes the password. Where passwords admit nobody, a new one must not end the say of
     /// the provider.
     func keepSay(over account: Account, under password: PasswordRecord) async throws {
-        guard settings.isOnlyLogin, try await ledgers.ledger(of: account.name) != nil else { return }
+        guard isOnlyLogin, try await ledgers.ledger(of: account.name) != nil else { return }
         try await ledgers.update(of: account) { ledger, present in
             guard present.password == account.password else { throw Denial.changedMeanwhile }
             ledger.keepSay(over: present, under: Data(password.salt))
@@ -70,16 +85,53 @@ struct SignOnAccess: Sendable {
     }
 
     /// Of several requests that have read the same tie, only one can replace it.
-    func replace(_ old: SignOnIdentity.Tie?, with new: SignOnIdentity.Tie?, of ticket: SignOnTicket) async throws {
-        try await holder(of: ticket.person).update(SignOnIdentity.self, key: ticket.person) { identity in
+    func replace(_ old: SignOnIdentity.Tie?, with new: SignOnIdentity.Tie?, of person: String) async throws {
+        try await holder(of: person).update(SignOnIdentity.self, key: person) { identity in
             guard identity?.tie == old || identity?.tie == new else { throw Denial.changedMeanwhile }
+            identity = identity ?? SignOnIdentity()
             identity?.tie = new
         }
     }
 
+    /// Removes a record whose tie has no account. It would hide the person's record in another region.
+    func forget(_ tie: SignOnIdentity.Tie?, of person: String) async throws {
+        guard try await account(of: tie, person: person) == nil else { return }
+        try await holder(of: person).update(SignOnIdentity.self, key: person) { if $0?.tie == tie { $0 = nil } }
+    }
+
+    /// Gives a person a new account, which `create` stores. The tie is stored first: a crash must not leave an account
+    /// that nobody can enter.
+    func found<Value>(
+        _ name: UserName, for visit: SignOnVisit, random: any PasswordService,
+        _ create: (Account, SignOnIdentity.Tie) async throws -> Value
+    ) async throws -> Value {
+        // A repeated request keeps the salt, because its first try may still succeed.
+        var salt: Data = Data(random.randomBytes(16))
+        if let old = visit.tie, old.user == name.text, old.heldUntil > 0 { salt = old.salt }
+        let tie = SignOnIdentity.Tie(user: name.text, salt: salt, heldUntil: WallClock.seconds + Self.creationSeconds)
+        try await replace(visit.tie, with: tie, of: visit.key)
+        let account: Account = Account(name: name, password: .unset(salt: Array(salt)))
+        do {
+            // Again, because another region may have stored a tie meanwhile.
+            try await ownAccount(of: visit, named: name)
+            let result: Value = try await create(account, tie)
+            try await complete(tie, of: visit, with: account)
+            return result
+        } catch let error as Denial where error.isDueToRequest {
+            try await release(tie, of: visit.key)
+            throw error
+        }
+    }
+
+    /// The steps after a tie's account was stored.
+    func complete(_ tie: SignOnIdentity.Tie, of visit: SignOnVisit, with account: Account) async throws {
+        try await note(visit, at: account, salt: tie.salt)
+        try await release(tie, of: visit.key)
+    }
+
     /// The creation of the tie's account has ended, with or without success.
-    func release(_ tie: SignOnIdentity.Tie, of ticket: SignOnTicket) async throws {
-        try await holder(of: ticket.person).update(SignOnIdentity.self, key: ticket.person) { identity in
+    private func release(_ tie: SignOnIdentity.Tie, of person: String) async throws {
+        try await holder(of: person).update(SignOnIdentity.self, key: person) { identity in
             if identity?.tie == tie { identity?.tie?.heldUntil = 0 }
         }
     }
@@ -91,7 +143,7 @@ struct SignOnAccess: Sendable {
             guard ledger.people.contains(where: { $0.key == visit.key && $0.governs(present) }) else { return }
             ledger.confirmedAt = max(ledger.confirmedAt, visit.time)
         }
-        guard salt == Data(account.password.salt) else { return }
+        guard visit.source == .provider, salt == Data(account.password.salt) else { return }
         try await registers.home(of: Address(account.name)).update(SignOnConnection.self, key: account.name.text) {
             $0 = SignOnConnection(salt: salt)
         }

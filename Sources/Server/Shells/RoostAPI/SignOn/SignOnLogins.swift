@@ -8,23 +8,24 @@ import RoostTransport
 /// A login ends by a change of its token, which closes connections and stops pushes on nodes of any release. The device
 /// stays in the account, so its messages wait for its next login.
 package struct SignOnLogins: Sendable {
+    let settings: SignOn
     let access: SignOnAccess
 
     package init(settings: SignOn, accounts: AccountAccess) {
-        access = SignOnAccess(settings: settings, accounts: accounts)
+        (self.settings, access) = (settings, SignOnAccess(settings: settings, accounts: accounts))
     }
 
     private var ledgers: SignOnLedgers { access.ledgers }
 
-    /// Runs `add`, which stores the device, and notes what it rests on. `proof` is the checked password or ticket.
+    /// Runs `add`, which stores the device, and notes what it rests on. Without a ticket, that is a password.
     ///
     /// A logout ends the proof first and the tokens then. This checks the proof last, so one of them sees the other.
-    func admit(_ device: Account.Device, to account: Account, by proof: String, _ add: () async throws -> Void)
+    func admit(_ device: Account.Device, to account: Account, by ticket: SignOnTicket?, _ add: () async throws -> Void)
         async throws
     {
         let alone: Account = Account(name: account.name, password: account.password, devices: [device])
         let mark: UInt64 = alone.tokenMark(of: device.id) ?? 0
-        guard let ticket = SignOnTicket(proof) else {
+        guard let ticket else {
             let ledger: SignOnLedger? = try await ledgers.ledger(of: account.name)
             if let ledger { try allowPassword(of: account, ledger) }
             try await add()
@@ -51,7 +52,7 @@ package struct SignOnLogins: Sendable {
     }
 
     private func isOld(_ time: Int) -> Bool {
-        access.settings.loginSeconds > 0 && time < Int(ExpiryClock.now.seconds) - access.settings.loginSeconds
+        settings.loginSeconds > 0 && time < Int(ExpiryClock.now.seconds) - settings.loginSeconds
     }
 
     // MARK: Endings
@@ -113,7 +114,7 @@ package struct SignOnLogins: Sendable {
         let old: [Account.Device] = account.devices.filter {
             !$0.hasEndedLogin && isOld(ledger?.start(of: $0, in: account) ?? Int($0.addedAt.seconds))
         }
-        if old.isEmpty || access.settings.isOnlyLogin || ledger?.governs(account) == true { return old }
+        if old.isEmpty || settings.isOnlyLogin || ledger?.governs(account) == true { return old }
         // Release 0.7 has made this account by a sign-on.
         if account.password.isUnset, try await ledgers.isConnected(account) { return old }
         return old.filter { ledger?.login(of: $0, in: account)?.person != nil }

@@ -48,10 +48,10 @@ package struct SignOnIdentity: ClusterRecord {
     func visit(of ticket: SignOnTicket, mustBeFresh: Bool, now: Int) throws(Denial) -> SignOnVisit {
         guard let found = tickets.first(where: { $0.hash == ticket.hash }), found.endsAt > now,
             found.isFresh || !mustBeFresh
-        else { throw .badTicket }
+        else { throw .badTicket(of: ticket.source) }
         return SignOnVisit(
             key: ticket.person, person: try ticket.open(found.sealedPerson), time: found.endsAt - Self.ticketSeconds,
-            tie: tie)
+            tie: tie, source: ticket.source)
     }
 
     mutating func note(_ logout: SignOnLogout) {

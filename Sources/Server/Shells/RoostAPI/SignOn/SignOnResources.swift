@@ -6,9 +6,7 @@ import RoostTransport
 
 /// `/v1/sso` and `/v1/me/sso`: a login at the provider becomes a ticket, and a ticket gets an account.
 struct SignOnResources: ClientFeature {
-    /// Longer than the creation of an account can take.
-    private static let creationSeconds = 60
-
+    private let settings: SignOn
     private let access: SignOnAccess
     private let passwords: PasswordCheck
     private let admission: Admission
@@ -53,11 +51,6 @@ struct SignOnResources: ClientFeature {
         let groupsNotJoined: [String]
     }
 
-    private struct NewConnection: Decodable {
-        let ticket: String
-        let password: String
-    }
-
     private struct Connection: Encodable {
         let label: String
         let connected: Bool
@@ -67,20 +60,21 @@ struct SignOnResources: ClientFeature {
 
     /// Returns `nil` on a node without single sign-on.
     init?(passwords: PasswordCheck, admission: Admission) {
-        guard let access = passwords.signOn else { return nil }
-        self.access = access
+        guard let access = passwords.signOn, let settings = access.settings else { return nil }
+        (self.access, self.settings) = (access, settings)
         self.passwords = passwords
         self.admission = admission
     }
 
     var routes: [Route] {
-        [
+        let tying: TieResources = TieResources(.provider, access: access, passwords: passwords)
+        return [
             Route("/v1/sso", [(.get, describe)]),
             Route("/v1/sso/start", [(.post, start)]),
             Route(SignOn.returnPath, [(.get, passToPage)]),
             Route("/v1/sso/finish", [(.post, finish)]),
             Route("/v1/sso/users", [(.post, createUser)]),
-            Route("/v1/me/sso", [(.get, connection), (.put, connect)]),
+            Route("/v1/me/sso", [(.get, connection), (.put, tying.connect)]),
         ]
     }
 
@@ -88,7 +82,7 @@ struct SignOnResources: ClientFeature {
 
     /// `GET /v1/sso`
     private func describe(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        var offer: Offer = Offer(label: access.settings.label)
+        var offer: Offer = Offer(label: settings.label)
         if let token = AccountAccess.token(of: request) {
             let devices: [Account.Device] = try await access.accounts.account(named: token.user)?.devices ?? []
             offer.renewable = devices.contains { $0.id == token.device }
@@ -130,14 +124,15 @@ struct SignOnResources: ClientFeature {
             let visit: SignOnVisit = SignOnVisit(key: person.key, person: person, time: WallClock.seconds)
             try await access.note(visit, at: account, salt: tie.salt)
         }
-        let ticket = SignOnTicket(person: person.key, secret: passwords.passwords.randomBytes(SignOnTicket.secretBytes))
+        let secret: [UInt8] = passwords.passwords.randomBytes(SignOnTicket.secretBytes)
+        let ticket: SignOnTicket = SignOnTicket(from: .provider, person: person.key, secret: secret)
         try await access.store(ticket, of: person, isFresh: body.fresh == true)
         var answer: Finished = Finished(ticket: ticket.text)
         if let account, tie?.holds(account) == true {
             answer.user = account.name.text
         } else {
             answer.name = account?.name.text ?? person.name
-            if account != nil || access.settings.fixesNames { answer.fixedName = true }
+            if account != nil || settings.fixesNames { answer.fixedName = true }
             if account != nil { answer.disconnected = true }
         }
         return try .uncached(answer, request, context)
@@ -149,7 +144,7 @@ struct SignOnResources: ClientFeature {
     ) async throws -> Value {
         try passwords.limits.take(.lookup, .address(context.clientAddress.limitKey))
         do {
-            return try await question(access.settings.provider)
+            return try await question(settings.provider)
         } catch let failure as SignOnFailure {
             throw Denial.signOn(failure)
         }
@@ -157,11 +152,13 @@ struct SignOnResources: ClientFeature {
 
     // MARK: Accounts
 
-    /// `POST /v1/sso/users`. The tie is stored first: a crash must not leave an account that nobody can enter.
+    /// `POST /v1/sso/users`
     private func createUser(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let body = try await RequestBody.decode(NewUser.self, request, context)
         guard let name = UserName(body.name) else { throw Denial.badUserName }
-        guard let ticket = SignOnTicket(body.ticket) else { throw Denial.badTicket }
+        guard let ticket = SignOnTicket(body.ticket), ticket.source == .provider else {
+            throw Denial.badTicket(of: .provider)
+        }
         try passwords.limits.take(.lookup, .address(context.clientAddress.limitKey))
         let visit: SignOnVisit = try await access.visit(of: ticket, mustBeFresh: false)
         let old: SignOnIdentity.Tie? = visit.tie
@@ -170,53 +167,23 @@ struct SignOnResources: ClientFeature {
             try await access.note(visit, at: account, salt: old.salt)
             return try .uncached(["user": name.text], request, context)
         }
-        if access.settings.fixesNames, visit.person?.name != name.text { throw Denial.fixedName(visit.person?.name) }
-
-        // A repeated request keeps the salt, because its first try may still succeed.
-        var salt = Data(passwords.passwords.randomBytes(16))
-        if let old, old.user == name.text, old.heldUntil > 0 { salt = old.salt }
-        let tie = SignOnIdentity.Tie(user: name.text, salt: salt, heldUntil: WallClock.seconds + Self.creationSeconds)
-        try await access.replace(old, with: tie, of: ticket)
-        let account: Account = Account(name: name, password: .unset(salt: Array(salt)))
-        do {
-            // Again, because another region may have stored a tie meanwhile.
-            try await access.ownAccount(of: visit, named: name)
-            let welcome = try await admission.signUp(name, invitation: body.invitation, from: context.clientAddress) {
+        if settings.fixesNames, visit.person?.name != name.text { throw Denial.fixedName(visit.person?.name) }
+        let welcome: Admission.Welcome = try await access.found(name, for: visit, random: passwords.passwords) {
+            account, _ in
+            try await admission.signUp(name, invitation: body.invitation, from: context.clientAddress) {
                 () async throws(Denial) -> Account in account
             }
-            try await access.note(visit, at: account, salt: salt)
-            try await access.release(tie, of: ticket)
-            let created = Created(user: name.text, groupsNotJoined: welcome.groupsNotJoined)
-            return try .uncached(created, status: .created, request, context)
-        } catch let error as Denial where error.isDueToRequest {
-            try await access.release(tie, of: ticket)
-            throw error
         }
+        let created = Created(user: name.text, groupsNotJoined: welcome.groupsNotJoined)
+        return try .uncached(created, status: .created, request, context)
     }
 
     /// `GET /v1/me/sso`
     private func connection(_ request: Request, _ context: ResourceContext) async throws -> Response {
         let account: Account = try await access.accounts.caller(of: request).account
         let connection = Connection(
-            label: access.settings.label, connected: try await access.ledgers.isConnected(account),
-            hasPassword: !account.password.isUnset, confirmsByPassword: access.settings.confirmsByPassword ? true : nil)
+            label: settings.label, connected: try await access.ledgers.isConnected(account),
+            hasPassword: !account.password.isUnset, confirmsByPassword: settings.confirmsByPassword ? true : nil)
         return try .uncached(connection, request, context)
-    }
-
-    /// `PUT /v1/me/sso`
-    private func connect(_ request: Request, _ context: ResourceContext) async throws -> Response {
-        let caller = try await access.accounts.caller(of: request, share: .device)
-        let body = try await RequestBody.decode(NewConnection.self, request, context)
-        guard let ticket = SignOnTicket(body.ticket) else { throw Denial.badTicket }
-        try await passwords.allow([.connectSignOn], to: caller, password: body.password)
-        let visit: SignOnVisit = try await access.visit(of: ticket, mustBeFresh: true)
-        let salt: Data = Data(caller.account.password.salt)
-        try await access.ownAccount(of: visit, named: caller.name)
-        try await access.replace(visit.tie, with: .init(user: caller.name.text, salt: salt, heldUntil: 0), of: ticket)
-        try await access.note(visit, at: caller.account, salt: salt)
-        if let mark = caller.account.tokenMark(of: caller.device) {
-            try await access.ledgers.update(of: caller.account) { $0.addLogin(tokenMark: mark, by: visit, to: $1) }
-        }
-        return Response(status: .noContent)
     }
 }

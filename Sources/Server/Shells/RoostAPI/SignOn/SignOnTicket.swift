@@ -1,26 +1,36 @@
 import Foundation
 import RoostCore
 
-/// The proof of a recent login at the provider. Clients send it in place of a password.
+/// The proof of a recent login at the provider or the app. Clients send it in place of a password.
 package struct SignOnTicket: Sendable {
     static let secretBytes = 32
-    private static let prefix = "roost-sign-on."
     /// The length of 32 bytes in base64url.
     private static let partLength = 43
 
+    /// Who has vouched. The raw value begins the text, so the stored hash covers it.
+    enum Source: String, CaseIterable, Sendable {
+        case provider = "roost-sign-on."
+        case app = "roost-app-login."
+    }
+
+    let source: Source
     /// The `SignOnPerson.key`.
     let person: String
     let text: String
 
-    init(person: String, secret: [UInt8]) {
-        self.person = person
-        text = Self.prefix + person + Base64URL.encode(secret)
+    init(from source: Source, person: String, secret: [UInt8]) {
+        (self.source, self.person) = (source, person)
+        text = source.rawValue + person + Base64URL.encode(secret)
     }
 
     /// Returns `nil` for any other text, such as a password.
     package init?(_ text: String) {
-        let parts = text.utf8.dropFirst(Self.prefix.utf8.count)
-        guard text.utf8.starts(with: Self.prefix.utf8), parts.count == 2 * Self.partLength else { return nil }
+        guard let source = Source.allCases.first(where: { text.utf8.starts(with: $0.rawValue.utf8) }) else {
+            return nil
+        }
+        let parts = text.utf8.dropFirst(source.rawValue.utf8.count)
+        guard parts.count == 2 * Self.partLength else { return nil }
+        self.source = source
         person = String(decoding: parts.prefix(Self.partLength), as: UTF8.self)
         self.text = text
     }
@@ -53,4 +63,5 @@ struct SignOnVisit: Sendable {
     let time: Int
     /// The person's tie, which may have ended.
     var tie: SignOnIdentity.Tie?
+    var source: SignOnTicket.Source = .provider
 }

@@ -23,7 +23,7 @@ public struct JoinGrant: Codable, Sendable {
     /// The settings whose files travel.
     public static let fileSettings: [String] = [
         "cluster-key", "tls-certificate", "tls-key", "s3-credentials", "webhook-secrets", "apns-key",
-        "fcm-credentials", "oidc-client-secret", "turn-secret",
+        "fcm-credentials", "oidc-client-secret", "turn-secret", "app-login-keys",
     ]
 
     /// Reads the files: never call it on an event loop.

@@ -30,9 +30,11 @@ public struct Webhook: Sendable {
 
     func post(_ push: Push, wallTime: WallTime) -> HTTPPost {
         let time = Date(timeIntervalSince1970: Double(push.causedAt.seconds)).formatted(.iso8601)
+        let (noun, device): (String, String) =
+            push.isForKeyless ? ("user", "") : ("device", ",\"device\":\"\(push.device)\"")
         let body = """
-            {"type":"device.\(push.kind.rawValue)","timestamp":"\(time)",\
-            "data":{"user":"\(push.user)","device":"\(push.device)"}}
+            {"type":"\(noun).\(push.kind.rawValue)","timestamp":"\(time)",\
+            "data":{"user":"\(push.user)"\(device)}}
             """
         let (id, timestamp) = ("msg_" + push.id, String(wallTime.seconds))
         let signed = Array("\(id).\(timestamp).\(body)".utf8)

@@ -65,7 +65,8 @@ struct NodeRoutes {
         }
         clients = ResourceRouter.make(
             admission: admission, mailboxes: mailboxes, media: files, push: push, departures: departures,
-            signOn: signOn, allowedOrigins: AllowedOrigins(settings.access.origins),
+            signOn: signOn, app: try settings.appLogin.open().map { AppTokenCheck($0, logger: logger) },
+            allowedOrigins: AllowedOrigins(settings.access.origins),
             others: others + (settings.access.servesWeb ? WebFileResource.all : []))
 
         let drain = ClientDrain(node: settings.name, shards: control.shards, health: health, logger: logger)

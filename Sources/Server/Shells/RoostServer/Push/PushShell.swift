@@ -23,6 +23,7 @@ final class PushShell: @unchecked Sendable {
     private let registers: ShardRegisters
     private let sender: PushSender
     private var machine: PushMachine
+    private var keyless: KeylessNotices = KeylessNotices()
     private var monitor: PushMonitor
     /// Maps users to shards. It never changes, and comes with the first event.
     private var slotCount = SlotCount.standard
@@ -98,8 +99,16 @@ final class PushShell: @unchecked Sendable {
         }
     }
 
+    private func send(_ notice: Push?) {
+        if let notice, !isStopped { carryOut(.send(notice)) }
+    }
+
     private func finished(_ push: Push, _ failure: PushFailure?) {
         monitor.finished(push, failure)
+        guard !push.isForKeyless else {
+            return send(
+                keyless.finished(push, failure?.outcome ?? .accepted, retryAfter: failure?.retryAfter, now: .now))
+        }
         step { machine, actions in
             machine.finished(
                 push, failure?.outcome ?? .accepted, answer: failure?.answer, retryAfter: failure?.retryAfter,
@@ -113,6 +122,11 @@ extension PushShell: PushProvider {
 
     func publicKey() async throws -> [UInt8] {
         try await sender.publicKey(wallTime: WallClock.now)
+    }
+
+    func noteKeyless(_ name: UserName) {
+        guard sender.configuration.webhook != nil else { return }
+        loop.execute { [self] in send(keyless.asked(for: Address(name), now: .now, wallTime: WallClock.now)) }
     }
 
     func objection(to subscription: PushSubscription) -> String? {

@@ -63,7 +63,7 @@ struct OIDCProvider: SignOnProvider {
     private func report(_ failure: OIDCFailure, token: String = "an ID token") -> SignOnFailure {
         switch failure {
         case .busy: return .unavailable
-        case .badCode: return .refused("the provider does not accept the code")
+        case .badCode: return .refused(failure.reason)
         case .unusable(let reason):
             logger.warning("single sign-on does not work", metadata: ["reason": "\(reason)"])
             return .unavailable

@@ -124,6 +124,15 @@ extension Setting {
             "oidc-login-seconds", \.oidc.loginSeconds, .time(0...3650 * 86400, .seconds, zero: "unlimited"),
             needs: "oidc-issuer", "After this time, such as 7d, a login needs the provider again; 0 for no limit."),
         Setting(
+            "app-login-issuer", \.appLogin.issuer, .nonEmpty,
+            "A lasting name for the app whose backend signs tokens for its people."),
+        Setting(
+            "app-login-keys", \.appLogin.keysFile, .secretFile,
+            "File with up to three secrets or public keys that check the app's tokens."),
+        Setting(
+            "app-login-audience", \.appLogin.audience, .nonEmpty, needs: "app-login-issuer",
+            "The claim aud of the app's tokens."),
+        Setting(
             "device-idle-days", \.deviceIdleDays, .time(0...3650, .days, zero: "never"),
             "Remove a device that has not connected for this many days; 0 for never."),
         Setting(

@@ -182,6 +182,8 @@ final class SetHealth: HealthService {
 
 /// Accepts subscriptions to Apple's service, and sends nothing.
 struct SilentPush: PushProvider {
+    func noteKeyless(_ name: UserName) {}
+
     let services = [PushService.apns]
 
     func publicKey() async throws -> [UInt8] { [] }
