@@ -226,12 +226,15 @@ extension AccountEntry {
     // MARK: Receipts
 
     /// Merges progress into the receipts of the mailbox, and returns what has risen.
+    /// - Parameter isFresh: whether it comes from a gateway. The log and copies may have a former holder's receipts.
     mutating func store(
-        _ progress: ReceiptProgress, as key: ReceiptTable.Key, freed: inout FreedSpace
+        _ progress: ReceiptProgress, as key: ReceiptTable.Key, isFresh: Bool = false, freed: inout FreedSpace
     ) -> ReceiptProgress.Rise {
         // The receipts of a group are its members' positions, which must stay.
         if mailbox.receipts.isFull, !address.isGroup { mailbox.receipts.makeRoom(for: key, freed: &freed) }
-        return mailbox.receipts.merge(key, progress)
+        guard isFresh, wasReleased() else { return mailbox.receipts.merge(key, progress) }
+        let dated: ReceiptProgress = date(progress)
+        return mailbox.receipts.merge(key, dated)
     }
 
     /// Sends the sessions a receipt that has risen, if it is news to them.

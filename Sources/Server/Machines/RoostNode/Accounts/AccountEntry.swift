@@ -126,6 +126,17 @@ package struct AccountEntry: Sendable {
     /// The time of a new message in this mailbox. A replay or a copy may meet the release after the message.
     mutating func date(_ sentAt: WallTime) -> WallTime { release.date(sentAt) }
 
+    mutating func wasReleased() -> Bool { release.time > 0 }
+
+    /// A new receipt is dated like a new message. An unknown time stays unknown.
+    func date(_ progress: ReceiptProgress) -> ReceiptProgress {
+        func date(_ time: WallTime) -> WallTime { time == 0 ? 0 : release.date(time) }
+        return ReceiptProgress(
+            deliveredUpTo: progress.deliveredUpTo, readUpTo: progress.readUpTo, deliveredAt: date(progress.deliveredAt),
+            readAt: date(progress.readAt), expired: progress.expired, erasedUpTo: progress.erasedUpTo,
+            known: progress.known)
+    }
+
     /// Somebody who moves in may have messages from before the release of a namesake here.
     func date(arriving messages: [GatewayReply.Fetched.Message]) -> [GatewayReply.Fetched.Message] {
         messages.map { .init(number: $0.number, lostFrom: $0.lostFrom, sentAt: release.date($0.sentAt), body: $0.body) }

@@ -16,21 +16,21 @@ extension ReplicaMachine {
     /// Handles a receipt from a reader's gateway.
     mutating func apply(_ receipt: ReplicaRequest.Receipt, slot: Slot, into actions: inout [ShardAction]) {
         let index = enter(receipt.user, of: slot)
-        if !accounts[index].accountState.isDeleted, let merged = merge(receipt, of: slot, into: &actions) {
-            log.logMark(.receipt(merged), slot: slot, &accounts, into: &actions)
-        }
+        if accounts[index].accountState.isDeleted { return }
+        guard let merged = merge(receipt, of: slot, isFresh: true, into: &actions) else { return }
+        log.logMark(.receipt(merged), slot: slot, &accounts, into: &actions)
     }
 
     /// Merges a receipt from a gateway or another owner, and sends the sessions what is new.
     /// - Returns: the merged receipt, to be logged; `nil` if it contained nothing new.
     mutating func merge(
-        _ receipt: ReplicaRequest.Receipt, of slot: Slot, into actions: inout [ShardAction]
+        _ receipt: ReplicaRequest.Receipt, of slot: Slot, isFresh: Bool = false, into actions: inout [ShardAction]
     ) -> ReplicaRequest.Receipt? {
         let index = enter(receipt.user, of: slot)
         let key = ReceiptTable.Key(stream: receipt.key, reader: receipt.reader)
         let withholding = accounts[index].isOfWithheld ? receipt.user.withholdingUser : nil
         if let withholding, accounts[withholding]?.accountState.isDeleted == true { return nil }
-        let rise = accounts[index].store(receipt.progress, as: key, freed: &freed)
+        let rise = accounts[index].store(receipt.progress, as: key, isFresh: isFresh, freed: &freed)
         guard rise.isAny else { return nil }
         if let withholding, let lowest = receipt.progress.expired.runs.first?.from {
             losses.releaseWithheld(

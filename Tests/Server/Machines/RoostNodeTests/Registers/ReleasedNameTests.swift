@@ -1,4 +1,5 @@
 import RoostCore
+import RoostFrames
 import RoostMessages
 import RoostNode
 import RoostRegisters
@@ -35,6 +36,21 @@ import Testing
         world.send(2)
         try replayMarkLast(&world)
         #expect(world.waiting() == [1, 2])
+    }
+
+    @Test func `a receipt for the new holder outlasts a restart`() throws {
+        var world = try IdleAccountTests.World(evicts: false)
+        release(&world, mark)
+        let author: ShardCluster.Client = world.cluster.connect(world.bob, 3)
+        world.cluster.send(1, to: "ann", from: author)
+        world.cluster.leave(author)
+        let reader: ShardCluster.Client = world.cluster.connect(world.ann, 1)
+        let messages: [ServerFrame.Message] = world.cluster.deliveries(reader)
+        world.cluster.say(.ack(try #require(messages.first).key, upTo: 1), reader)
+        world.cluster.wait(milliseconds: 3000)
+        try replayMarkLast(&world)
+        let back: ShardCluster.Client = world.cluster.connect(world.bob, 3)
+        #expect(world.cluster.receipts(back).map(\.deliveredUpTo) == [1])
     }
 
     @Test func `the messages of an idle holder outlast the cleaning of its bundle`() throws {
