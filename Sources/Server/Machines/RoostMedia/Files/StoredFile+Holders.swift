@@ -25,6 +25,13 @@ extension StoredFile {
         }
     }
 
+    /// Keeps what a name's holders have uploaded since a time until its end, whoever has the name afterwards.
+    public mutating func protectUpload(of name: UserName, since time: WallTime) {
+        for hold in holds where hold.account == Address(name) && !hold.isDeleted && hold.since >= time {
+            merge(StoredFile(length: length, digests: digests, keptUntil: hold.until))
+        }
+    }
+
     private func openHolds(of name: UserName, sparingBackup: Bool) -> [Hold] {
         let spared: Address? = sparingBackup ? ChatBackups.address(of: name) : nil
         return holds.filter { !$0.isDeleted && $0.account.whole == Address(name) && $0.account != spared }

@@ -58,6 +58,15 @@ package struct NameHolders: Sendable {
         }.compactMap { $0 }
     }
 
+    /// When each name whose release is undone had been released. ``close(_:)`` forgets that.
+    package func undoneReleases(among formers: [Former]) async throws -> [String: WallTime] {
+        var times: [String: WallTime] = [:]
+        for name in formers.filter(\.isReleaseUndone).compactMap({ UserName($0.name) }) {
+            times[name.text] = try await here.registers.releaseTime(at: ReleaseMark.note(of: name))
+        }
+        return times
+    }
+
     /// Ends their invitations, and notes that the lists mean the present holders from now on.
     package func close(_ formers: [Former]) async throws {
         for former in formers where !former.staysContact {

@@ -155,7 +155,9 @@ struct HolderSettlement: Sendable {
         if !isClosed, record.clusterVersion >= EpochRecord.backlogVersion {
             try await holders.endDeliveries(to: removal.formers, in: wholes)
         }
-        if next == nil { try await names().close(removal.formers) }
-        return next
+        guard next == nil else { return next }
+        try await UndoneReleases.protectFiles(of: removal.formers, names(), in: control)
+        try await names().close(removal.formers)
+        return nil
     }
 }

@@ -38,6 +38,9 @@ final class RegionalMedia: MediaService {
         (self.local, self.control, abroad) = (local, control, ForeignFiles(local: local))
         (fetcher, copies) = (FileFetcher(abroad: abroad), CopyCheck(abroad: abroad))
         abroad.answer(checking: copies)
+        local.regionCalls.answer(UndoneReleases.protectFiles) {
+            try await LaterHoldersFiles(store: local.store).protect(after: $0)
+        }
         local.regionCalls.answer(Self.fetch) { [self] order in
             if let region = local.regionCalls.others.first(where: { $0.name == order.region }) {
                 try await copyHere(.init(region: region, record: try StoredFile(decoding: Array(order.record))))
