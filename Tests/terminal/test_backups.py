@@ -176,6 +176,18 @@ def test_a_recovery_notices_a_contacts_new_identity(scene, is_blocked):
     ada.has("bob", "Early", "not delivered: bob has a new identity")
 
 
+def test_the_author_is_told_if_a_blocked_readers_new_device_may_miss_a_message(scene):
+    login = "--password", PASSWORD, "--node", scene.nodes[0].url
+    phone = Terminal(scene, "ada-phone")
+    phone.see("connected to")
+    phone.enter("/block bob")
+    phone.leave()
+    bob, tablet = Terminal(scene, "bob"), Terminal(scene, "bob-tablet", *login)
+    bob.enter(tablet.see(r"(/add-device .*)\n")[1])
+    tablet.see("this device is linked")
+    Terminal(scene, "ada-phone").has("bob", "Early", "not delivered")
+
+
 def test_a_recovered_message_gets_no_tick_from_a_reader_who_has_recovered(scene):
     login = "--user", "bob", "--password", PASSWORD, "--node", scene.nodes[0].url
     code = finish(*scene.command("recovery", "new", *login, device="bob")).stdout

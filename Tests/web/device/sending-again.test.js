@@ -227,6 +227,20 @@ scenario("a blocked reader's new identity counts before its receipt", async () =
     same(told().slice(0, 2).map(({ type }) => type), ["beyondRepair", "receipt"]);
 });
 
+scenario("a blocked reader's new device counts before its receipt", async () => {
+    const [alice, bob] = await signUp("alice", "bob");
+    await tell(alice, bob.name, "first", bob);
+    await rest(alice, bob);
+    await alice.api.request("PUT", `blocks/${bob.name}`);
+    await alice.connection.ask(({ state }) => noteBlock(state, bob.name, true, Date.now()));
+    await link(bob);
+    await alice.connection.ask(({ state }) => checkReceipt(state, { reader: bob.name, deliveredUpTo: 9 }));
+    const told = () => alice.updates
+        .filter(({ type, receipt }) => type === "beyondRepair" || receipt?.deliveredUpTo === 9);
+    await until("she has the receipt", () => told().some(({ receipt }) => receipt));
+    same(told().map(({ type }) => type), ["beyondRepair", "receipt"]);
+});
+
 scenario("after a restore, a reader's new identity counts before its receipt", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     await tell(alice, bob.name, "first", bob);
