@@ -117,7 +117,7 @@ async function open(state, incoming) {
         return undefined;
     }
     if (isGroup(to) && kind === "GROUP_EVENT") return takeEvent(state, incoming);
-    if (isEcho(state, incoming)) return void state.updates.push({ type: "returned", place });
+    if (isEcho(state, incoming)) return void state.updates.push({ type: "returned", place, id: await idOf(incoming) });
     if (isGroup(to) && body[0] === formats.devices) return outdate(state, place.author);
     if (isGroup(to) && noteOf(body) >= 0) return takeWarning(state, incoming);
     if (wasBlocked(state, incoming)) {

@@ -18,7 +18,7 @@ import { isBarred } from "./writers.js";
  *
  * @typedef {{ type: "message", message: Message } |
  *     { type: "arrived", place: Place, lostFrom: number, endsGap?: boolean } |
- *     { type: "returned", place: Place } | { type: "progress", id: number, fields: Partial<Entry> } |
+ *     { type: "returned", place: Place, id?: string } | { type: "progress", id: number, fields: Partial<Entry> } |
  *     { type: "sent", id: number, sentAtMs?: number } | { type: "refused", id: number, code: string } |
  *     { type: "receipt" | "groupReceipt", receipt: any } | { type: "newcomer", chat: string, tells: boolean } |
  *     { type: "report", chat: string, reader: string, state: number, ids: string[] } |
@@ -63,7 +63,7 @@ export class Changes {
                 return this.messages.addOnce(update.message);
             case "arrived": return this.store.follow(update.place, update.lostFrom, update.endsGap);
             case "keepPlace": return this.messages.keepPlace(update.place, update.about);
-            case "returned": return this.own.returned(update.place);
+            case "returned": return this.own.returned(update.place, update.id);
             case "progress": return this.own.progress(update.id, update.fields);
             case "sent": return this.own.sent(update.id, update.sentAtMs);
             case "refused": return this.own.refuse(update.id, update.code);

@@ -94,9 +94,14 @@ export class OwnMessages {
      * The group's number of a message is needed for its receipts.
      *
      * @param {Place} place
+     * @param {string} [message] It finds a refused message, which an owner of the group had stored all the same.
      */
-    async returned({ chat, origin, received, atMs }) {
-        const entry = origin && (await result(this.#entries.index("origin").get(origin)));
+    async returned({ chat, origin, received, atMs }, message) {
+        let entry = origin && (await result(this.#entries.index("origin").get(origin)));
+        const old = !entry && message && (await result(this.#entries.index("message").get(message)));
+        if (old?.refused && old.type === "text") {
+            entry = begun({ ...old, origin, refused: undefined, tick: ticks.sent }, true);
+        }
         if (!entry) await this.#unmarked((send) => (`${send.origin}` === `${origin}` ? { ...send, received } : send));
         if (entry?.chat !== chat) return;
         const next = { ...entry, received, [entry.isDoubted === undefined ? "atMs" : "againAtMs"]: atMs };

@@ -93,6 +93,7 @@ private final class ScenarioDevice {
             try history.encrypted(draft, hash: id(rest[0]), TestHistory.key, number(rest[0]))
             if event != "unconfirmed" { try history.sent(draft, hash: id(rest[0]), at: now) }
             if chat == TestHistory.group, event == "sent" { try play("echo", in: chat, rest, history) }
+        case "refused": try history.refused(try #require(drafts[rest[0]]), reason: "you are not in this group")
         case "echo": try history.echoed(id(rest[0]), arrival(chat, "alice", rest[0]))
         case "copy": try history.receive(.text(rest[0]), hash: id(rest[0]), arrival(chat, "alice", rest[0]))
         case "again":

@@ -80,9 +80,10 @@ class ScenarioDevice {
                 const fields = { message: idOf(a), origin: [device, "1", numberOf(a)] };
                 return [{ type: "progress", id: numberOf(a), fields }];
             }
+            case "refused": return [{ type: "refused", id: numberOf(a), code: "NOT_A_MEMBER" }];
             case "echo": {
                 const origin = [device, "1", numberOf(a)];
-                return [{ type: "returned", place: { chat, origin, received: origin, atMs: this.nowMs } }];
+                return [{ type: "returned", place: { chat, origin, received: origin, atMs: this.nowMs }, id: idOf(a) }];
             }
             case "copy": return this.arrival(chat, user, a, { type: "text", text: a });
             case "again": {
@@ -207,7 +208,8 @@ class ScenarioDevice {
 }
 
 /** @param {import("../../../Sources/Web/history/entry.js").Entry} entry */
-function lineOf({ type, text, tick, loss, event, author, isFolded, reactions = {} }) {
+function lineOf({ type, text, tick, loss, event, author, isFolded, refused, reactions = {} }) {
+    if (refused) return `${text}: failed`;
     if (isFolded) return `(folded ${text})`;
     const shown = [text || "(gone)", ...Object.values(reactions)].join(" ");
     const mark = loss ? [loss.reason, ...loss.readers].join(" ") : Object.keys(ticks)[tick ?? -1];

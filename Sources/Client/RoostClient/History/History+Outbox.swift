@@ -128,6 +128,7 @@ extension History {
     /// A message of this device has come back with its place in a group's order.
     package func echoed(_ hash: MessageID, _ arrival: Arrival) throws {
         let stream = try advance(arrival.position, in: arrival.conversation).stream
+        try RefusedSends(self).revive(hash, arrival)
         let sql = "SELECT id FROM message WHERE hash = ?1 AND isLocal UNION SELECT message FROM outbox WHERE hash = ?1"
         guard Address(arrival.conversation)?.isGroup == true, let id = try numbers(sql, [hash.data]).first else {
             return
@@ -138,10 +139,8 @@ extension History {
         try settle(id)
     }
 
-    /// A draft will never be sent.
-    package func refused(_ draft: UInt64, reason: String) throws {
-        for entry in try outbox(where: "draft = ?", [draft]) { try fail(entry, reason: reason) }
-    }
+    /// The nodes have refused a draft.
+    package func refused(_ draft: UInt64, reason: String) throws { try RefusedSends(self).fail(draft, reason: reason) }
 
     func fail(_ entry: OutboxEntry, reason: String) throws {
         try drop(entry)
