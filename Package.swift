@@ -277,7 +277,8 @@ let package = Package(
                 "RoostCore", "RoostTyping", "RoostServerCore", "RoostFiles", "RoostConnection", "RoostClient",
                 "RoostNode", "RoostStorage", "RoostTransport", "RoostServer", "RoostOperator", "RoostBackup", "RoostS3",
                 "RoostOverview", "RoostPeerCodec", "RoostRing", "RoostMedia", "RoostMessages", "RoostAPI", "RoostAdmin",
-                "RoostSettings", nioCore, nioPosix, nioHTTP1, arguments,
+                "RoostSettings", "COpenAPI", nioCore, nioPosix, nioHTTP1, nioHTTPTypes, hummingbird, hummingbirdCore,
+                logging, arguments,
             ], settings: unoptimized, linker: [standalone]),
 
         library(

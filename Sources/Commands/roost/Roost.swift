@@ -39,7 +39,7 @@ struct Roost: AsyncParsableCommand {
             UpgradeCommand.self, ConfigCommand.self, CertificateCommand.self, SignUpCommand.self, InviteCommand.self,
             AuditCommand.self, ReportsCommand.self, NewPasswordCommand.self, RecoveryCommand.self,
             QueueCommand.self, GroupCommand.self, ChatCommand.self, SendCommand.self, ListenCommand.self,
-            MediaCommand.self, LogCommand.self, LossesCommand.self,
+            BotCommand.self, MediaCommand.self, LogCommand.self, LossesCommand.self,
             KeyCommand.self, DemoCommand.self, SendKeptCommand.self, RegionCommand.self,
         ])
 

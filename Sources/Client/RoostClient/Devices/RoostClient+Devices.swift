@@ -14,6 +14,8 @@ extension RoostClient {
         }
 
         let devices: [Entry]
+        /// The nodes' word. A device that is logged in trusts only the chain.
+        let linked: [String]?
 
         /// Includes linked devices that the nodes do not list: they could hide one that still gets keys.
         func devices(linked: [DeviceID], current: DeviceID? = nil) -> [Device] {

@@ -61,7 +61,8 @@ extension RoostClient {
         let answer = try await post(request, to: path)
         guard answer.isSuccess else {
             guard case .refused("TOO_MANY_DEVICES", _) = Failure(answer) else { throw Failure(answer) }
-            throw .tooManyDevices(try RoostClient.decode(DeviceList.self, from: answer.body).devices(linked: []))
+            let list: DeviceList = try RoostClient.decode(DeviceList.self, from: answer.body)
+            throw .tooManyDevices(list.devices(linked: (list.linked ?? []).compactMap { DeviceID($0) }))
         }
         let granted = try RoostClient.decode(Credentials.self, from: answer.body)
         let pass: String? = try RoostClient.decode(GrantedPass.self, from: answer.body).devicePass

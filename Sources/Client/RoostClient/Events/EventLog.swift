@@ -4,7 +4,8 @@ package struct EventLog {
 
     private var ring: [RoostClient.Event] = []
     private var start = 0
-    private var end = 0
+    /// The position of the next event.
+    private(set) var end = 0
     /// The first event that no reader has taken.
     private var unread = 0
 

@@ -42,6 +42,8 @@ extension History {
     /// Two devices of one author write on different streams, so the time decides which change is the latest. A change
     /// that is made on this device has no time yet, and is the latest.
     func apply(_ change: Content, to id: Message.ID, by author: String, at time: Int64?) throws {
+        let before: Message? = try message(id)
+        effects.trail.willChange(before, isLocal: time == nil)
         switch change {
         case .edit(_, let text):
             try run(

@@ -1,7 +1,6 @@
 import Foundation
 import GRDB
 import RoostCore
-import RoostDevice
 import RoostEncryption
 
 /// The way of an outbox entry: to the machine, encrypted, and then sent or refused.
@@ -41,25 +40,6 @@ extension History {
         guard time > 0, entry.content.continuesMessage, !entry.waitsForTarget else { return false }
         let sql: String = "SELECT id FROM message WHERE id = ? AND time >= ?"
         return try numbers(sql, [entry.target, Int64(remote: time)]).isEmpty
-    }
-
-    /// Tells the machine since when the person knows each name. A history outlasts the keys, or comes from a backup.
-    func handOver(to machine: inout DeviceMachine?, now: DeviceMachine.Time) throws {
-        try handOver(
-            releases: { machine?.encryption.releaseTime(of: $0) },
-            to: { content, address in
-                let since: WallTime? = try start(of: address, machine?.encryption)
-                return try machine?.compose(content, to: address, knownSince: since, now: now)
-            })
-    }
-
-    /// The earliest time in a conversation. That takes a scan, so it is `nil` where it cannot show a new holder.
-    private func start(of name: Address, _ session: EncryptedSession?) throws -> WallTime? {
-        guard let session, let user = name.user,
-            session.keys[user].chain.identity == nil || (session.releaseTime(of: name) ?? 0) > 0
-        else { return nil }
-        let sql: String = "SELECT min(time) FROM message WHERE conversation = ?"
-        return try numbers(sql, [name.text]).first.map { WallTime(clamping: $0) }
     }
 
     /// A draft has a hash and a place. Both can change until it is sent.

@@ -28,6 +28,7 @@ package final class History {
         var hasAdminDeletions: Bool = false
         /// Whether another own device's message of a lost time has come.
         package var mayHaveOrphans: Bool = false
+        var trail: UpdateLog.Trail = UpdateLog.Trail()
     }
 
     static let ownerName = "owner"

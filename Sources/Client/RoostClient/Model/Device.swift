@@ -11,7 +11,7 @@ extension RoostClient {
         public let addedAt: Date?
         /// Whether it is this device.
         public let isCurrent: Bool
-        /// Whether messages are encrypted for it. A device that is not logged in cannot know, and says `false`.
+        /// Whether messages are encrypted for it. Before a login, nodes up to release 0.7 do not say: it is `false`.
         public let isLinked: Bool
     }
 }

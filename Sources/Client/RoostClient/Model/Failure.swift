@@ -59,7 +59,7 @@ extension RoostClient {
             case .nameTaken: "this name is taken: choose another one, or log in"
             case .tooManyDevices(let devices):
                 "the account has too many devices: replace one of "
-                    + devices.map { $0.name.isEmpty ? "\($0.id)" : "\($0.id) (\($0.name))" }.joined(separator: ", ")
+                    + devices.map(label).joined(separator: ", ")
             case .lastDevice: "this is your last device: link another one first, or you will need a new identity"
             case .wrongLinkCode: "this is not the code that the new device shows: check it and try again"
             case .unknownMessage: "there is no such message: it may have disappeared"
@@ -101,4 +101,9 @@ extension RoostClient {
             }
         }
     }
+}
+
+private func label(of device: RoostClient.Device) -> String {
+    let facts: [String] = [device.name, device.isLinked ? "linked" : ""].filter { !$0.isEmpty }
+    return facts.isEmpty ? "\(device.id)" : "\(device.id) (\(facts.joined(separator: ", ")))"
 }

@@ -25,7 +25,7 @@ extension RoostClient {
             case erased
             /// The author has changed the group.
             case groupChanged(GroupChange)
-            /// A newer app has made the message.
+            /// A newer app has made the message, or it came without encryption: see ``Message/isEncrypted``.
             case unknown
         }
 
@@ -120,7 +120,7 @@ extension RoostClient {
         public let loss: Loss?
         /// What an entry means that is no message.
         public let note: Note?
-        /// `false` for a message of release 0.1 on a device from that release: the server could have written it.
+        /// `false` if the server could have written it. Only a device from release 0.1 shows such a message's text.
         public internal(set) var isEncrypted = true
 
         /// Whether this account wrote it, on any device.
@@ -142,11 +142,13 @@ extension RoostClient {
             case .lifetimeChanged(let seconds): "new messages disappear after \(seconds) s"
             case .erased: "\(author) erased the conversation"
             case .groupChanged(let change): change.description
-            case .unknown: sentence(of: note, about: author)
+            case .unknown: isEncrypted ? sentence(of: note, about: author) : plainBody
             }
         }
     }
 }
+
+private let plainBody: String = "not encrypted, so not shown: its sender needs an app that encrypts"
 
 private func sentence(of note: RoostClient.Message.Note?, about author: String) -> String {
     switch note {

@@ -22,6 +22,7 @@ package struct Network {
     /// How the last connection ended.
     var closeCode: CloseCode?
     var catchingUp: Task<Void, Never>?
+    var backlog: Backlog = Backlog()
     var watched: [Address] = []
     var watch: AccountWatch = AccountWatch()
 

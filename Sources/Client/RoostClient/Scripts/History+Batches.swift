@@ -5,6 +5,7 @@ extension History {
         let count: Int
         /// Those that exist. A file gets its message after its upload.
         var messages: [Message.ID]
+        var reactionTo: Message.ID?
     }
 
     func batches() throws -> [String: BatchRecord] {

@@ -5,42 +5,7 @@ import RoostCore
 import RoostDevice
 import RoostEncryption
 
-/// A text and files that another process has written down. The client takes them in one transaction and under a name,
-/// so a process that ends at any moment neither loses nor repeats them.
 extension RoostClient {
-    package struct Batch: Codable, Sendable {
-        package let recipient: String
-        package let text: String?
-        /// The paths of the files, as the person knows them.
-        package let files: [String]
-        package let removesMetadata: Bool
-
-        /// Refuses what no client would take.
-        package init(to recipient: String, text: String?, files: [String], removesMetadata: Bool) throws(Failure) {
-            self.recipient = try RoostClient.address(recipient).text
-            self.text = text
-            self.files = files
-            self.removesMetadata = removesMetadata
-            guard files.count <= FileExchange.waitingMax else {
-                throw .invalid(reason: "too many files: send at most \(FileExchange.waitingMax) at once")
-            }
-            guard let text else { return }
-            let length: Int
-            do {
-                length = try Content.text(text).json().count
-            } catch {
-                throw .tooLong
-            }
-            guard length <= EncryptedSession.contentBytesMax else { throw .tooLong }
-        }
-    }
-
-    /// The end of a batch: all of it is sent, unless there is a reason.
-    package struct BatchEnd: Sendable {
-        package let reason: String?
-        let failures: [FailedSend]
-    }
-
     /// One recipient who takes nothing must leave room for the others.
     private static let (batchMessagesMax, batchFilesMax) = (1000, 64)
 
@@ -60,8 +25,15 @@ extension RoostClient {
                         uploads.count(where: { $0.to == target.id }) < Self.batchFilesMax
                     else { throw Failure.outboxFull }
                 }
+                var reply: Message.ID?
+                switch batch.link {
+                case .reaction(let id): return try BatchReaction(step.history).write(batch, to: id, named: name)
+                case .reply(let id): reply = try BatchReaction(step.history).target(id, of: batch)
+                case nil: break
+                }
                 var record = History.BatchRecord(count: copies.count + (batch.text == nil ? 0 : 1), messages: [])
-                if let text = batch.text, let message = try post(.text(text), to: address, in: step) {
+                if let text = batch.text, let message = try post(.text(text), to: address, replyingTo: reply, in: step)
+                {
                     record.messages = [message.id]
                 }
                 for (path, copy) in zip(batch.files, copies) {
@@ -78,15 +50,15 @@ extension RoostClient {
     }
 
     /// The batches that were submitted and are not forgotten, each with its end if it has one.
-    package func batches() throws(Failure) -> [String: BatchEnd?] {
+    package func batches() throws(Failure) -> [String: Batch.End?] {
         try read { history in
             let records = try history.batches()
             guard !records.isEmpty else { return [:] }
             let uploading = Set(try history.fileExchange().outgoing.compactMap { $0.copy?.batch })
-            var ends: [String: BatchEnd?] = [:]
+            var ends: [String: Batch.End?] = [:]
             for (name, record) in records {
                 let isOpen =
-                    try uploading.contains(name)
+                    try uploading.contains(name) || !BatchReaction(history).waiting(of: record).isEmpty
                     || record.messages.contains { try history.message($0)?.status == .waiting }
                 ends.updateValue(isOpen ? nil : try end(of: record, named: name, in: history), forKey: name)
             }
@@ -99,7 +71,8 @@ extension RoostClient {
     package func withdrawBatch(_ name: String, reason: String) throws(Failure) {
         try step { step in
             let history = step.history
-            var waiting: [OutboxEntry] = []
+            var waiting: [OutboxEntry] = try history.batch(name).map(BatchReaction(history).waiting) ?? []
+            guard waiting.allSatisfy({ $0.origin == nil }) else { return }
             for id in try history.batch(name)?.messages ?? [] {
                 guard try history.outbox(where: "message = ? AND hash IS NOT NULL", [id]).isEmpty else { return }
                 waiting += try history.outbox(where: "message = ?", [id])
@@ -119,7 +92,7 @@ extension RoostClient {
     }
 
     /// Stops watching a batch. Its failures appear in ``failedSends()``, except those of an end that was passed on.
-    package func forgetBatch(_ name: String, told end: BatchEnd?) throws(Failure) {
+    package func forgetBatch(_ name: String, told end: Batch.End?) throws(Failure) {
         try read { history in
             try history.acknowledge(end?.failures ?? [])
             try history.setBatch(nil, named: name)
@@ -143,15 +116,17 @@ extension RoostClient {
         try read { try $0.fileExchange() }.outgoing.contains { $0.copy?.batch != nil }
     }
 
-    private func end(of record: History.BatchRecord, named name: String, in history: History) throws -> BatchEnd {
+    private func end(of record: History.BatchRecord, named name: String, in history: History) throws -> Batch.End {
         let failures = try history.failedSends().filter {
             $0.batch == name || $0.message.map(record.messages.contains) == true
         }
         var reasons = failures.map { record.count == 1 ? $0.reason : "\($0.subject): \($0.reason)" }
         if reasons.isEmpty, record.messages.count < record.count { reasons = ["it was cancelled in the chat"] }
+        reasons += try BatchReaction(history).failures(of: record)
         let sent = record.messages.count - failures.count { $0.message != nil }
         if !reasons.isEmpty, sent > 0 { reasons.append("the rest was sent") }
-        return BatchEnd(reason: reasons.isEmpty ? nil : reasons.joined(separator: "; "), failures: failures)
+        let reason: String? = reasons.isEmpty ? nil : reasons.joined(separator: "; ")
+        return Batch.End(reason: reason, messages: record.messages, failures: failures)
     }
 }
 

@@ -24,6 +24,7 @@ extension RoostClient {
                 try exchangeWithMachine(in: step)
                 try AccountWatch.markOrphans(in: history, of: self, sinceHead: head)
                 if head != machine?.encryption.keys.ownChain.head { step.afterCommit { HistoryTransfer.wake(self) } }
+                try UpdateLog(history).record()
                 return (value, step)
             }
         } catch {
@@ -104,7 +105,7 @@ extension RoostClient {
             history.effects.removed = []
             history.effects.forgotten = []
             try AwaitedDevices(history).tellReturn(of: machine)
-            try history.handOver(to: &machine, now: now)
+            try Backlog.handOver(in: history, of: self)
             guard let result = machine?.takeStep() else { break }
             for record in result.records {
                 if let value = record.value {

@@ -29,14 +29,18 @@ struct ChatCommand: AsyncParsableCommand {
     @Option(help: "Seconds to stay connected after the end of the input, without a terminal.")
     var linger: UInt32 = 0
 
+    @Flag(help: "Wait until each line is sent. At the first one that fails, skip the rest and exit with 1.")
+    var stopOnError: Bool = false
+
     func run() async throws {
         try await ChatFailure.escaping {
             try await options.serve(user) { @MainActor client, user in
                 let isTerminal = isatty(STDIN_FILENO) == 1 && isatty(STDOUT_FILENO) == 1
                 let view: any ChatView = if isTerminal { try TerminalView() } else { PlainView() }
-                let chat = ChatSession(client, user: user, view: view)
+                let chat = ChatSession(client, user: user, view: view, stopsOnError: stopOnError)
                 let report = FailureReport(client, showsEvents: true) { await chat.note($0.description) }
                 try await report.during { try await chat.run(peerName: to, linger: .seconds(linger)) }
+                try await ListenerUpdates.forgetLines(of: client)
             }
         }
     }

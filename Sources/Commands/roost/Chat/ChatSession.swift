@@ -7,6 +7,8 @@ import RoostClient
 final class ChatSession {
     let client: RoostClient
     let view: any ChatView
+    /// Whether the first line that fails ends the chat.
+    let stopsOnError: Bool
     /// The current conversation.
     private(set) var peer: String?
     /// Until the user names a recipient, the first message that arrives chooses one.
@@ -35,8 +37,9 @@ final class ChatSession {
     /// Longest wait for unsent messages after the end of the input.
     private static let flushTime = Duration.seconds(30)
 
-    init(_ client: RoostClient, user: String, view: any ChatView) {
+    init(_ client: RoostClient, user: String, view: any ChatView, stopsOnError: Bool) {
         self.client = client
+        self.stopsOnError = stopsOnError
         self.view = view
         status = ChatStatus(user: user)
     }
@@ -61,10 +64,8 @@ final class ChatSession {
             start { try await KeepingNotes(self).run() },
             start { if await self.readInput(into: queue) { end.finish() } },
             start {
-                for await line in lines {
-                    await self.enter(line)
-                    if self.isQuitting { return end.finish() }
-                }
+                try await self.enter(lines)
+                if self.isQuitting { return end.finish() }
                 try await self.finishSending(linger: linger)
                 // The view has yet to get the events that wait, such as the last tick.
                 for _ in 0..<20 {
@@ -103,13 +104,40 @@ final class ChatSession {
         return false
     }
 
-    private func enter(_ line: String) async {
-        await attempt {
-            if let answer = answer.take() { return try await answer(line) }
-            guard line.contains(where: { $0 != " " }) else { return }
-            if line.hasPrefix("/"), !line.hasPrefix("//") { return try await SlashCommand.run(line, in: self) }
-            try await client.send(line.hasPrefix("/") ? String(line.dropFirst()) : line, to: currentConversation())
+    private func enter(_ lines: AsyncStream<String>) async throws {
+        var number: Int = 0
+        for await line in lines {
+            number += 1
+            // A person sees what has arrived. A script's `/reply` means the last message that was sent to it.
+            if number == 1, !view.isInteractive { await Backlog.wait(in: client) }
+            if stopsOnError {
+                try await complete(line, number: number)
+            } else {
+                await attempt { try await enter(line) }
+            }
+            if isQuitting { return }
         }
+        if stopsOnError, answer != nil { throw ChatFailure("line \(number) has failed: its question has no answer") }
+    }
+
+    /// Enters a line, and waits for its messages and files.
+    private func complete(_ line: String, number: Int) async throws {
+        var failures: FailureWatch = await FailureWatch(of: client)
+        do {
+            try await enter(line)
+            if isQuitting { return }
+            try await finishSending(linger: .zero)
+            if let failure = await failures.next(in: client) { throw ChatFailure(failure) }
+        } catch {
+            throw ChatFailure("line \(number) has failed: \(error)")
+        }
+    }
+
+    private func enter(_ line: String) async throws {
+        if let answer = answer.take() { return try await answer(line) }
+        guard line.contains(where: { $0 != " " }) else { return }
+        if line.hasPrefix("/"), !line.hasPrefix("//") { return try await SlashCommand.run(line, in: self) }
+        try await client.send(line.hasPrefix("/") ? String(line.dropFirst()) : line, to: currentConversation())
     }
 
     private func finishSending(linger: Duration) async throws {

@@ -38,10 +38,10 @@ struct ClientOptions: ParsableArguments {
     }
 
     /// Opens the client, and logs in if necessary. Returns `nil` if another process has opened it.
-    private func openIfFree(_ directory: DeviceDirectory) async throws -> RoostClient? {
+    private func openIfFree(_ directory: DeviceDirectory, needsKeys: Bool) async throws -> RoostClient? {
         guard let client = try await directory.openIfFree() else { return nil }
         do {
-            try await prepare(client, in: directory)
+            try await prepare(client, in: directory, needsKeys: needsKeys)
         } catch {
             await client.close()
             throw error
@@ -50,14 +50,35 @@ struct ClientOptions: ParsableArguments {
     }
 
     /// Logs a client in that was just opened, if necessary.
-    func prepare(_ client: RoostClient, in directory: DeviceDirectory) async throws {
+    ///
+    /// A command that `needsKeys` cannot link a device. It logs a new one out again that would need that: a job that
+    /// loses its directory would otherwise fill the account.
+    func prepare(_ client: RoostClient, in directory: DeviceDirectory, needsKeys: Bool) async throws {
         try await directory.importFormerState(into: client)
-        if await client.state == .loggedOut { try await logIn(client, directory) }
+        if await client.state == .loggedOut {
+            // A logout deletes the history.
+            let isNew: Bool = try await client.messages(in: nil, limit: 1).isEmpty && !directory.wasLoggedIn
+            try await logIn(client, directory)
+            if needsKeys, isNew, await client.state == .needsLink { try await undoLogin(client, directory) }
+        }
         try directory.remember()
     }
 
+    private func undoLogin(_ client: RoostClient, _ directory: DeviceDirectory) async throws {
+        do {
+            try await client.logOut()
+        } catch {
+            return Output.warning("the new device stays logged in, although it cannot be used: \(error)")
+        }
+        throw ChatFailure(
+            "this device is not linked to the account, so it has logged out again. Keep \(directory.url.path) of the "
+                + "first login between runs, as a volume or a cache. Or link this device once: `roost chat` shows how")
+    }
+
     /// Runs a command that keeps the client for long. Meanwhile it also sends the messages of `roost send`.
-    func serve(_ user: String?, _ body: @Sendable (RoostClient, _ user: String) async throws -> Void) async throws {
+    func serve(
+        _ user: String?, needsKeys: Bool = false, _ body: @Sendable (RoostClient, _ user: String) async throws -> Void
+    ) async throws {
         let directory = try await directory(of: user)
         try FileManager.default.createDirectory(
             at: directory.url, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
@@ -67,7 +88,7 @@ struct ClientOptions: ParsableArguments {
         // A `roost send` gives the keys up when it sees the lock, unless it is logging in.
         for attempt in 0..<300 where isResident || attempt < 30 {
             isResident = isResident || resident.takeIfFree()
-            guard isResident, let client = try await openIfFree(directory) else {
+            guard isResident, let client = try await openIfFree(directory, needsKeys: needsKeys) else {
                 try await Task.sleep(for: .milliseconds(100))
                 continue
             }
@@ -86,7 +107,8 @@ struct ClientOptions: ParsableArguments {
             if goesOn { SendKeptCommand.start(in: directory) }
             return
         }
-        throw ChatFailure("another roost chat, listen or send of \(directory.user) is running here: quit it first")
+        throw ChatFailure(
+            "another roost chat, listen, send or bot serve of \(directory.user) is running here: quit it first")
     }
 
     private func logIn(_ client: RoostClient, _ directory: DeviceDirectory) async throws {
@@ -121,6 +143,8 @@ struct ClientOptions: ParsableArguments {
                         + "the account is gone, move \(directory.url.path) with its history to another folder, and "
                         + "register again")
             case .wrongCredentials where !register: throw ChatFailure("\(error): to create the account, add --register")
+            case .tooManyDevices(let devices) where devices.contains(where: \.isLinked):
+                throw ChatFailure("\(error). Add --replace and its number. Only the linked ones have the keys")
             case .tooManyDevices: throw ChatFailure("\(error). Add --replace and its number")
             default: throw error
             }

@@ -53,6 +53,9 @@ struct ListenCommand: AsyncParsableCommand {
     @Flag(help: "Print one JSON object for each line.")
     var json = false
 
+    @Flag(help: "Also print the notes that your other devices write to your own account.")
+    var notes: Bool = false
+
     @Option(help: "Exit after this many messages.")
     var count: UInt32?
 
@@ -68,9 +71,10 @@ struct ListenCommand: AsyncParsableCommand {
         let folder = save.map { URL(userPath: $0) }
         if let folder { try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true) }
         try await ChatFailure.escaping {
-            try await options.serve(user) { client, name in
+            try await options.serve(user, needsKeys: true) { client, name in
                 let left = count.map(Int.init) ?? .max
-                var listener = Listener(client: client, isJSON: json, messagesLeft: left)
+                try await ListenerUpdates.keep(on: client)
+                var listener = Listener(client: client, isJSON: json, showsNotes: notes, messagesLeft: left)
                 if let folder { listener.inbox = try await Inbox(client, folder: folder) }
                 let report = FailureReport(client) { [json] failure in
                     Output.warning(failure.description)
@@ -79,7 +83,7 @@ struct ListenCommand: AsyncParsableCommand {
                     if let id = failure.message { message = try await client.message(id) }
                     try MessageJSON(failure, of: message, by: name).print()
                 }
-                try await report.during { try await listener.run() }
+                try await report.during { try await ScriptWarnings(client: client).during { try await listener.run() } }
                 if let failed = listener.inbox?.failed.count, failed > 0 {
                     throw ChatFailure("files that were not saved: \(failed)")
                 }

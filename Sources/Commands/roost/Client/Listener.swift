@@ -5,23 +5,20 @@ import RoostClient
 struct Listener {
     let client: RoostClient
     let isJSON: Bool
+    let showsNotes: Bool
     /// `nil` if files are not saved.
     var inbox: Inbox?
     var messagesLeft: Int
     /// The messages that were last printed from the history. Their events may still come.
     var printed: Set<RoostClient.Message.ID> = []
+    /// The same for changes.
+    var printedChanges: [RoostClient.Message.ID: RoostClient.Message] = [:]
 
     private var isDone: Bool { messagesLeft == 0 && inbox?.isIdle != false }
 
     mutating func run() async throws {
-        guard await client.state != .needsLink else { throw ChatFailure.notLinked }
-        for notice in try await client.takeNewNotices() { Output.warning(await client.explanation(of: notice)) }
-        let warnings: AccountWarnings = AccountWarnings(of: client)
-        try await warnings.printNew()
-        let warner: Task<Void, any Error> = Task { for try await _ in warnings { try await warnings.printNew() } }
-        defer { warner.cancel() }
         try await saveFiles()
-        try await printUnread(upTo: client.lastMessageAtStart)
+        try await printKept(upTo: client.lastMessageAtStart)
         guard !isDone else { return }
         for await event in client.events {
             try await handle(event)
@@ -32,11 +29,17 @@ struct Listener {
     private mutating func handle(_ event: RoostClient.Event) async throws {
         switch event {
         case .message(let message):
-            if !message.isOwn, printed.remove(message.id) == nil { try await receive(message) }
-        case .changed(let message): try await write("changed", message)
+            if !message.isOwn || message.isNoteFromElsewhere, printed.remove(message.id) == nil {
+                try await receive(message)
+            }
+        case .changed(let message):
+            if printedChanges.removeValue(forKey: message.id)?.looksLike(message) != true {
+                try await write("changed", message)
+            }
+            try await ListenerUpdates.forget(message, of: client)
         case .overflow:
             try await saveFiles(afterOverflow: true)
-            try await printUnread(upTo: client.messages(in: nil, limit: 1).first?.id)
+            try await printKept(upTo: client.messages(in: nil, limit: 1).first?.id)
         case .transfer(let transfer):
             guard case .download(let id) = transfer.id else { return }
             if let news = try inbox?.handle(transfer, of: id) {
@@ -47,23 +50,15 @@ struct Listener {
                 Output.warning(text)
             }
             try await saveFiles()
-        case .notice(let notice):
-            if notice == .databaseRestored, try await !client.notices().contains(notice) { break }
-            Output.warning(await client.explanation(of: notice))
-            _ = try await client.takeNewNotices()
-        case .request(let sender, _): Output.warning("\(sender) has sent a request: see /requests in roost chat")
-        case .connection(.stopped): try await client.failIfStopped()
-        case .connection(.catchingUp), .connection(.connecting): break
-        case .connection(let connection): Output.warning(connection.words)
-        case .state(.needsLink): throw ChatFailure.notLinked
-        default: break
+        default: try await ScriptWarnings(client: client).print(event)
         }
     }
 
     /// Later messages come as events. From here they would overtake the lines that are never unread.
-    private mutating func printUnread(upTo last: RoostClient.Message.ID?) async throws {
-        printed = []
+    private mutating func printKept(upTo last: RoostClient.Message.ID?) async throws {
+        (printed, printedChanges) = ([], [:])
         guard let last else { return }
+        try await printUpdates(upTo: last)
         while messagesLeft > 0,
             case let unread = try await UnshownWarnings.withUnread(of: client).filter({ $0.id <= last }),
             !unread.isEmpty
@@ -77,9 +72,35 @@ struct Listener {
         }
     }
 
-    private mutating func receive(_ message: RoostClient.Message, as note: RoostClient.Message.Note? = nil) async throws
-    {
+    /// What another command has fetched. An unread message shows its changes by itself.
+    private mutating func printUpdates(upTo last: RoostClient.Message.ID) async throws {
+        var position: Int64 = 0
+        while case let page = try await ListenerUpdates.page(after: position, of: client), let end = page.last?.id {
+            position = end
+            for update in page {
+                guard messagesLeft > 0 else { return }
+                guard let message = update.message, message.id <= last, !message.isUnread else { continue }
+                if update.kind == .changed {
+                    try await write("changed", message)
+                    printedChanges[message.id] = message
+                    try await ListenerUpdates.forget(message, of: client)
+                } else {
+                    // An earlier change of a group must not use up the count of a script that awaits an answer.
+                    let left: Int = messagesLeft
+                    // Its read mark would cover earlier messages that are not printed yet.
+                    try await receive(message, marksRead: false)
+                    if !message.isOwn { messagesLeft = left }
+                    printed.insert(message.id)
+                }
+            }
+        }
+    }
+
+    private mutating func receive(
+        _ message: RoostClient.Message, as note: RoostClient.Message.Note? = nil, marksRead: Bool = true
+    ) async throws {
         guard messagesLeft > 0 else { return }
+        guard showsNotes || !message.isOwn else { return try await ListenerUpdates.forget(message, of: client) }
         if let note = message.note ?? note {
             try await write(note, message)
         } else if message.body == .waiting {
@@ -92,7 +113,8 @@ struct Listener {
         try await UnshownWarnings.remove(message, of: client)
         if case .file = message.body { try inbox?.want(message.id) }
         try await saveFiles()
-        try await client.markRead(message.conversation, upTo: message.id)
+        if marksRead { try await client.markRead(message.conversation, upTo: message.id) }
+        try await ListenerUpdates.forget(message, of: client)
     }
 
     private mutating func saveFiles(afterOverflow: Bool = false) async throws {

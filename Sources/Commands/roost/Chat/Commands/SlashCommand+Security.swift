@@ -169,7 +169,7 @@ extension ChatSession {
             guard !password.isEmpty else { return note("cancelled") }
             do {
                 try await step(password)
-            } catch RoostClient.Failure.wrongCredentials {
+            } catch RoostClient.Failure.wrongCredentials where !stopsOnError {
                 // People type it again at once. That line must not become a message.
                 note("wrong password")
                 askForPassword(step)

@@ -80,7 +80,7 @@ struct ShownMessage {
         if message.isEdited { parts.append("(edited)") }
         if message.note == .notFromAdmin { parts.append("(not an admin, though only admins may write here)") }
         parts.append(body)
-        if !message.isEncrypted { parts.append("(not encrypted)") }
+        if !message.isEncrypted, message.body != .unknown { parts.append("(not encrypted)") }
         parts += message.reactions.sorted { $0.key < $1.key }.map { "[\($0.value) \($0.key)]" }
         // The views escape all other control characters.
         let line = parts.joined(separator: " ").withShortCharacters
@@ -92,8 +92,8 @@ struct ShownMessage {
         case .text, .groupChanged: message.poll?.words ?? message.text
         case .file(let file): "[\(message.id)] \(Self.text(of: file))"
         case .lifetimeChanged(let seconds) where seconds > 0: "(new messages disappear after \(Lifetime.text(seconds)))"
-        case .unknown where message.note == nil:
-            "(made by a newer app, or not encrypted: ask for it again, or update roost)"
+        case .unknown where message.note == nil && message.isEncrypted:
+            "(made by a newer app: ask for it again, or update roost)"
         default: "(\(message.text))"
         }
     }

@@ -64,7 +64,7 @@ struct SendAttempt {
     /// Takes the message back, whichever process has passed it to the client. Throws the failure if that works.
     private func giveUp(after failure: any Error, _ client: RoostClient) async throws -> Outcome {
         if let outcome = try takeEnd() { return outcome }
-        let batches: [String: RoostClient.BatchEnd?]
+        let batches: [String: Batch.End?]
         do {
             try await client.withdrawBatch(entry.name, reason: "the message was taken back, and will not go out")
             batches = try await client.batches()
@@ -80,7 +80,7 @@ struct SendAttempt {
         } catch {
             Output.warning("\(error)")
         }
-        guard let reason = end.reason else { return .ended(SpoolEntry.End(failure: nil)) }
+        guard let reason = end.reason else { return .ended(SpoolEntry.End(failure: nil, messages: end.messages)) }
         Output.warning(reason)
         throw failure
     }
@@ -101,7 +101,8 @@ struct SendAttempt {
         let worker = SpoolWorker(client, in: directory.url)
         let outcome: Outcome?
         do {
-            try await options.prepare(client, in: directory)
+            try await ListenerUpdates.keep(on: client)
+            try await options.prepare(client, in: directory, needsKeys: true)
             outcome = try await wait(client, worker)
         } catch let failure {
             return try await client.closing { try await giveUp(after: failure, client) }

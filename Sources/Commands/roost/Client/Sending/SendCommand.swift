@@ -15,6 +15,9 @@ struct SendCommand: AsyncParsableCommand {
               df -h | roost send bob
               roost send bob --file report.pdf
               roost send bob -- "$text"      # it may begin with a dash
+              roost send --group ops "deploy?" --print-id
+              roost send bob --reply 12 "yes"
+              roost send bob --react 12 👍
 
             The command copies the text and the files, waits until they are on the disks of the nodes, and prints only \
             warnings. Any number can run at once, also beside `roost chat` or `roost listen` of the same user.
@@ -39,6 +42,18 @@ struct SendCommand: AsyncParsableCommand {
     @Option(help: "A file to send. Repeat the option for more.", completion: .file())
     var file: [String] = []
 
+    @Flag(help: "The recipient is the name of one of your groups.")
+    var group: Bool = false
+
+    @Option(help: ArgumentHelp("Answer the message with this id, as roost listen prints it.", valueName: "id"))
+    var reply: Int64?
+
+    @Option(help: ArgumentHelp("Send the text as a reaction to this message. An empty one ends it.", valueName: "id"))
+    var react: Int64?
+
+    @Flag(help: "Print the id of each message once it is sent, a line for each.")
+    var printId: Bool = false
+
     @Flag(help: "Remove the place, the time and the camera from photos and videos. Refuse those that would keep them.")
     var stripMetadata = false
 
@@ -61,11 +76,18 @@ struct SendCommand: AsyncParsableCommand {
         guard !stripMetadata || !keepMetadata else {
             throw ValidationError("choose --strip-metadata or --keep-metadata")
         }
+        guard react == nil || reply == nil && file.isEmpty && !printId else {
+            throw ValidationError("a reaction is no message: leave out --reply, --file and --print-id")
+        }
         let text = try message()
+        guard reply == nil || text != nil else { throw ValidationError("only a text can be a reply: add one") }
         try await ChatFailure.escaping {
             if !stripMetadata, !keepMetadata { MetadataDefault.warn(of: paths) }
-            let batch = try RoostClient.Batch(
-                to: Typed.nameOrText(recipient), text: text, files: paths.map(\.shown), removesMetadata: stripMetadata)
+            let isGroupName: Bool = group && !recipient.hasPrefix("~")
+            var batch: Batch = try Batch(
+                to: isGroupName ? recipient : Typed.nameOrText(recipient), isGroupName: isGroupName, text: text,
+                files: paths.map(\.shown), removesMetadata: stripMetadata)
+            batch.link = react.map { .reaction(to: $0) } ?? reply.map { .reply(to: $0) }
             let directory = try await options.directory(of: user)
             let (entry, lock) = try keep(batch, files: paths.map(\.bytes), in: directory)
             defer { lock.release() }
@@ -73,7 +95,11 @@ struct SendCommand: AsyncParsableCommand {
                 entry: entry, lock: lock, recipient: batch.recipient, directory: directory, options: options,
                 deadline: .now + .seconds(timeout))
             switch try await attempt.run() {
-            case .ended(let end): if let failure = end.failure { throw ChatFailure(failure) }
+            case .ended(let end):
+                if let failure = end.failure { throw ChatFailure(failure) }
+                guard printId else { break }
+                if end.messages == nil { Output.warning("it is sent, but an older roost has not told its id") }
+                for id in end.messages ?? [] { Output.line("\(id)") }
             case .kept(let reason):
                 Output.warning("not sent within \(timeout) s: \(reason)")
                 Output.warning("This device keeps the message. It goes out with the next roost send, listen or chat.")
@@ -89,7 +115,7 @@ struct SendCommand: AsyncParsableCommand {
     }
 
     private func keep(
-        _ batch: RoostClient.Batch, files: [[UInt8]], in directory: DeviceDirectory
+        _ batch: Batch, files: [[UInt8]], in directory: DeviceDirectory
     ) throws -> (entry: SpoolEntry, lock: FileLock) {
         do {
             return try Spool(in: directory.url).add(batch, files: files, isForPerson: recipient.hasPrefix("@"))
@@ -106,7 +132,9 @@ struct SendCommand: AsyncParsableCommand {
         if text == nil, isatty(STDIN_FILENO) == 1 { throw ValidationError("give a text or a --file to send") }
         let argument = text ?? "-"
         let message = argument == "-" ? try SendInput.standardInput() : try SendInput.text(ofArgument: argument)
-        guard !message.isEmpty else { throw ChatFailure("the message is empty: nothing was sent") }
+        guard !message.isEmpty || react != nil && text == "" else {
+            throw ChatFailure("the message is empty: nothing was sent")
+        }
         return message
     }
 }

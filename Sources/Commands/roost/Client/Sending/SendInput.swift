@@ -4,7 +4,9 @@ import RoostCore
 /// Reads the text and the paths of `roost send` as they were given. Swift replaces bytes that are not UTF-8, and the
 /// parser finds `-h` in any argument that begins with a dash.
 enum SendInput {
-    private static let flags: Set<String> = ["--register", "--strip-metadata", "--keep-metadata"]
+    private static let flags: Set<String> = [
+        "--register", "--strip-metadata", "--keep-metadata", "--group", "--print-id",
+    ]
     /// The parser answers these by itself, with exit code 0.
     private static let questions = ["-h", "--help", "--version", "--experimental-dump-help", "--generate-completion"]
 

@@ -5,6 +5,12 @@ import RoostConnection
 /// The folder in which each `roost send` leaves its text and the copies of its files. Any number of processes write
 /// here. The one that has the device's keys takes the entries.
 struct Spool: Sendable {
+    struct Full: Error, CustomStringConvertible {
+        let count: Int
+
+        var description: String { "\(count) messages wait on this device already" }
+    }
+
     let url: URL
 
     private static let entriesMax = 10_000
@@ -20,7 +26,7 @@ struct Spool: Sendable {
 
     /// Writes an entry and syncs it. Its sender counts as waiting as long as the lock lives.
     func add(
-        _ batch: RoostClient.Batch, files: [[UInt8]], isForPerson: Bool
+        _ batch: Batch, files: [[UInt8]], isForPerson: Bool
     ) throws -> (entry: SpoolEntry, lock: FileLock) {
         let new = self[".new-\(UUID().uuidString)"]
         let directory = url.deletingLastPathComponent()
@@ -33,9 +39,7 @@ struct Spool: Sendable {
             guard chmod(directory.path, 0o700) == 0 else { throw ChatFailure(system: "use", directory) }
             let lock = try new.write(batch, files: files, isForPerson: isForPerson)
             let waiting = try names()
-            guard waiting.count < Spool.entriesMax else {
-                throw ChatFailure("\(waiting.count) messages wait on this device already")
-            }
+            guard waiting.count < Spool.entriesMax else { throw Full(count: waiting.count) }
             let number = waiting.last.flatMap { UInt64($0.prefix { $0 != "-" }) } ?? 0
             let digits = String(number + 1)
             let entry = self[String(repeating: "0", count: 20 - digits.count) + "\(digits)-\(UUID().uuidString)"]

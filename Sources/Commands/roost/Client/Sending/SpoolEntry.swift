@@ -15,6 +15,7 @@ struct SpoolEntry: Sendable {
     /// Everything is sent, unless there is a failure.
     struct End: Codable {
         let failure: String?
+        var messages: [RoostClient.Message.ID]?
     }
 
     let url: URL
@@ -32,22 +33,26 @@ struct SpoolEntry: Sendable {
         return exists ? .gone : .done
     }
 
-    func copies(of batch: RoostClient.Batch) -> [URL] { batch.files.indices.map { url.appending(path: "\($0)") } }
+    func copies(of batch: Batch) -> [URL] { batch.files.indices.map { url.appending(path: "\($0)") } }
 
-    func write(_ batch: RoostClient.Batch, files: [[UInt8]], isForPerson: Bool) throws -> FileLock {
+    func write(_ batch: Batch, files: [[UInt8]], isForPerson: Bool) throws -> FileLock {
         let lock = try FileLock(batchFile)
         try lock.take()
         for (file, copy) in zip(files, copies(of: batch)) {
             try FileCopy.make(of: file, at: copy.path, removingMetadata: batch.removesMetadata)
         }
-        if isForPerson { try writeAndSync(Data(), to: personFile) }
-        try writeAndSync(JSONEncoder().encode(batch), to: batchFile)
+        if isForPerson { try Data().writeAndSync(to: personFile) }
+        // Release 0.7 would ignore the link, and send a reaction as a text. It refuses a list.
+        try (batch.link == nil ? JSONEncoder().encode(batch) : JSONEncoder().encode([batch])).writeAndSync(
+            to: batchFile)
         try FileCopy.sync(folder: url.path)
         return lock
     }
 
-    func batch() throws -> RoostClient.Batch {
-        try JSONDecoder().decode(RoostClient.Batch.self, from: Data(contentsOf: batchFile))
+    func batch() throws -> Batch {
+        let json: Data = try Data(contentsOf: batchFile)
+        let isList: Bool = json.first == UInt8(ascii: "[")
+        return try JSONDecoder().decode(Batch.self, from: isList ? json.dropFirst().dropLast() : json)
     }
 
     // MARK: Answers
@@ -96,19 +101,22 @@ struct SpoolEntry: Sendable {
     private func replace(_ name: String, with data: Data, isSynced: Bool) throws {
         let new = url.appending(path: "new")
         do {
-            if isSynced { try writeAndSync(data, to: new) } else { try data.write(to: new) }
+            if isSynced { try data.writeAndSync(to: new) } else { try data.write(to: new) }
             guard rename(new.path, url.appending(path: name).path) == 0 else { throw ChatFailure(system: "write", new) }
             if isSynced { try FileCopy.sync(folder: url.path) }
         } catch {
             if sender != .done { throw error }
         }
     }
+}
 
-    private func writeAndSync(_ data: Data, to file: URL) throws {
+extension Data {
+    /// Only the user can read the file.
+    func writeAndSync(to file: URL) throws {
         let descriptor = open(file.path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw ChatFailure(system: "write", file) }
         defer { close(descriptor) }
-        guard Output.writeAll(data, to: descriptor), fsync(descriptor) == 0 else {
+        guard Output.writeAll(self, to: descriptor), fsync(descriptor) == 0 else {
             throw ChatFailure(system: "write", file)
         }
     }

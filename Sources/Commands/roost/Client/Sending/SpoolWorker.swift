@@ -9,11 +9,13 @@ actor SpoolWorker {
         case refused(String)
         /// A group has the name too.
         case ambiguous(String)
+        /// The id of the group that has the name.
+        case group(String)
     }
 
     private let client: RoostClient
     let spool: Spool
-    private var batches: [String: RoostClient.Batch] = [:]
+    private var batches: [String: Batch] = [:]
     private var checks: [String: Check] = [:]
     /// The recipients for whom nothing is submitted before this time.
     private var pauses: [String: (end: ContinuousClock.Instant, reason: String)] = [:]
@@ -89,10 +91,11 @@ actor SpoolWorker {
         if let notice = try await client.notices().first(where: { $0.awaitsTrust == recipient }) {
             return "\(await client.explanation(of: notice)) (in roost chat)"
         }
-        return "the nodes are slow, or \(recipient) has a full mailbox or has never logged in"
+        if let reason = await MissingKeys.reason(for: recipient, in: client) { return reason }
+        return "the nodes are slow, or \(recipient) has a full mailbox"
     }
 
-    private func batch(of entry: SpoolEntry, isSubmitted: Bool = false) throws -> RoostClient.Batch? {
+    private func batch(of entry: SpoolEntry, isSubmitted: Bool = false) throws -> Batch? {
         if let batch = batches[entry.name] { return batch }
         do {
             batches[entry.name] = try entry.batch()
@@ -106,14 +109,14 @@ actor SpoolWorker {
     }
 
     /// Returns whether the entry needs nothing more. Without a sender, the client goes on by itself.
-    private func answer(_ entry: SpoolEntry, _ end: RoostClient.BatchEnd?) async throws -> Bool {
+    private func answer(_ entry: SpoolEntry, _ end: Batch.End?) async throws -> Bool {
         if entry.sender != .waiting {
             try entry.remove()
             try await client.forgetBatch(entry.name, told: nil)
             return true
         }
         guard let end else { return false }
-        try entry.setEnd(.init(failure: end.reason))
+        try entry.setEnd(.init(failure: end.reason, messages: end.messages))
         try await client.forgetBatch(entry.name, told: end)
         return true
     }
@@ -125,7 +128,7 @@ actor SpoolWorker {
     }
 
     /// Returns whether later entries for the same recipient may follow.
-    private func submit(_ batch: RoostClient.Batch, _ entry: SpoolEntry, check: Check?) async throws -> Bool {
+    private func submit(_ batch: Batch, _ entry: SpoolEntry, check: Check?) async throws -> Bool {
         if await client.state == .needsLink {
             if entry.sender == .waiting { try entry.setEnd(.init(failure: ChatFailure.notLinked.description)) }
             return true
@@ -143,8 +146,10 @@ actor SpoolWorker {
             return false
         }
         if entry.delay == nil { try entry.setDelay(try await reasonForDelay(to: batch.recipient)) }
+        var addressed: Batch = batch
+        if case .group(let id) = check { addressed.recipient = id }
         do {
-            try await client.submit(batch, named: entry.name, copies: entry.copies(of: batch))
+            try await client.submit(addressed, named: entry.name, copies: entry.copies(of: batch))
         } catch {
             switch error {
             case .invalid, .transferFailed: try entry.setEnd(.init(failure: error.description))
@@ -161,6 +166,7 @@ actor SpoolWorker {
     /// A message to a mistyped name would wait until somebody registers it. Lookups are limited, so the worker asks
     /// only until a message has gone through.
     private func needsCheck(_ recipient: String) async throws -> Bool {
+        if recipient.hasPrefix("#") { return true }
         guard recipient.hasPrefix("~") else {
             return try await !BareName(name: recipient, client: client).wasWrittenTo()
         }
@@ -168,6 +174,9 @@ actor SpoolWorker {
     }
 
     private func verdict(on recipient: String) async throws -> Check {
+        if recipient.hasPrefix("#") {
+            return .group(try await GroupName(String(recipient.dropFirst())).group(of: client))
+        }
         if recipient.hasPrefix("~") {
             _ = try await client.group(recipient)
             return .passed
@@ -185,6 +194,8 @@ actor SpoolWorker {
                 checks[recipient] = try await verdict(on: recipient)
             } catch RoostClient.Failure.refused(let code, let text) where code == "UNKNOWN_GROUP" {
                 checks[recipient] = .refused("\(text) (\(code))")
+            } catch let failure as ChatFailure {
+                checks[recipient] = .refused(failure.description)
             } catch {
                 checks[recipient] = nil
                 pauses[recipient] = (.now + .seconds(1), "\(error)")

@@ -1,0 +1,78 @@
+import Foundation
+import GRDB
+import RoostCore
+import RoostDevice
+import RoostEncryption
+
+/// What the gateway for bots keeps in the device's database.
+package enum BotRecords {
+    package typealias Failure = RoostClient.Failure
+
+    /// A group, or one holder of a name.
+    private struct Holder: Codable, Equatable {
+        let name: String
+        /// When the name was given out again, in milliseconds since 1970; 0 for its first holder.
+        let releasedAt: Int64
+    }
+
+    package static func value<Value: Decodable & Sendable>(
+        _ type: Value.Type, named name: String, of client: isolated RoostClient
+    ) throws(Failure) -> Value? {
+        try client.read { try $0.value(type, named: "bot \(name)") }
+    }
+
+    package static func set(
+        _ value: some Encodable & Sendable, named name: String, of client: isolated RoostClient
+    ) throws(Failure) {
+        try client.read { try $0.setValue(value, named: "bot \(name)") }
+    }
+
+    /// The number of a group, or of the person who had a name at a time. Bots grant rights by it, so holders differ.
+    ///
+    /// It is a hash, so that a new directory gives the same numbers. 52 bits fit a double. Groups are negative.
+    package static func number(
+        of name: String, at time: Date = .distantFuture, on client: isolated RoostClient
+    ) throws(Failure) -> Int64 {
+        let release: Int64 = releaseTime(of: name, on: client)
+        // This device knows only the latest release, so a former holder gets a number that nobody had.
+        let holder: Holder = Holder(name: name, releasedAt: time < Date(milliseconds: release) ? release - 1 : release)
+        var attempt: Int = 0
+        while true {
+            let hash: Int64 = Int64(SHA256.hash64(of: "\(name) \(holder.releasedAt) \(attempt)") >> 12) | 1
+            let number: Int64 = name.hasPrefix("~") ? -hash : hash
+            let known: Holder? = try value(Holder.self, named: "chat \(number)", of: client)
+            if known == nil { try set(holder, named: "chat \(number)", of: client) }
+            if known == nil || known == holder { return number }
+            attempt += 1
+        }
+    }
+
+    /// The conversation of a number that was given out, and whether the name still has that holder.
+    package static func chat(
+        _ number: Int64, on client: isolated RoostClient
+    ) throws(Failure) -> (name: String, isCurrent: Bool)? {
+        guard let holder = try value(Holder.self, named: "chat \(number)", of: client) else { return nil }
+        return (holder.name, holder.releasedAt == releaseTime(of: holder.name, on: client))
+    }
+
+    /// Fetches a person's keys, which tell whether the name was given out again.
+    package static func meet(_ user: String, on client: isolated RoostClient) async throws(Failure) {
+        try await client.refreshKeys(of: try RoostClient.userName(user))
+    }
+
+    /// Cheaper than the whole conversation, whose unread messages are counted.
+    package static func title(of group: String, on client: isolated RoostClient) throws(Failure) -> String {
+        try client.read { try $0.rows("SELECT title FROM conversation WHERE id = ?", [group]).first?[0] ?? group }
+    }
+
+    /// Waits until nothing is left to send in a conversation.
+    package static func waitUntilSent(in chat: String, on client: isolated RoostClient) async throws(Failure) {
+        try await client.wait(to: "send the waiting messages") {
+            try client.read { try $0.numbers("SELECT id FROM outbox WHERE conversation = ? LIMIT 1", [chat]) }.isEmpty
+        }
+    }
+
+    private static func releaseTime(of name: String, on client: isolated RoostClient) -> Int64 {
+        Address(name).flatMap { client.machine?.encryption.releaseTime(of: $0) }.map(Int64.init(remote:)) ?? 0
+    }
+}

@@ -1,0 +1,76 @@
+import GRDB
+
+/// The updates of a bot. Each is offered until the bot confirms it.
+package enum BotUpdates {
+    package typealias Failure = RoostClient.Failure
+
+    private static let offeredName: String = "updatesOffered"
+
+    /// Keeps updates from now on, and adds the unread messages that have none.
+    package static func keep(on client: isolated RoostClient) throws(Failure) {
+        try client.read { (history: History) in
+            let log: UpdateLog = UpdateLog(history)
+            try log.add(.bot)
+            let sql: String = """
+                SELECT id FROM message WHERE isUnread = 1 AND body IS NOT ? AND NOT EXISTS (
+                    SELECT 1 FROM scriptUpdate WHERE message = message.id AND reader = 'bot' AND person IS NULL)
+                ORDER BY id
+                """
+            for id in try history.numbers(sql, [try History.json(RoostClient.Message.Body.waiting)]) {
+                try log.insert(.message, of: id, for: .bot)
+            }
+        }
+    }
+
+    /// Confirms the updates below `offset`, and returns the next ones. Those that are not wanted are dropped.
+    ///
+    /// Only what was offered can be confirmed: after the directory has come from a backup, the bot's offset is ahead.
+    /// A negative offset keeps only so many of the latest updates.
+    package static func exchange(
+        offset: Int64, limit: Int, of client: isolated RoostClient, isWanted: (Update) -> Bool
+    ) throws(Failure) -> [Update] {
+        try client.step { (step: Step) -> [Update] in
+            let log: UpdateLog = UpdateLog(step.history)
+            let offered: Int64 = try step.history.value(Int64.self, named: offeredName) ?? 0
+            let sql: String = "SELECT id FROM scriptUpdate WHERE reader = 'bot' ORDER BY id DESC LIMIT 1 OFFSET ?"
+            let last: Int64 =
+                offset < 0
+                ? try step.history.numbers(sql, [-max(offset, -.max)]).first ?? 0 : min(offset - 1, offered)
+            try confirm(upTo: last, of: client, in: step)
+            while case let page = try log.updates(of: .bot, limit: limit), let end = page.last?.id {
+                let wanted: [Update] = page.filter(isWanted)
+                guard let newest = wanted.last?.id else {
+                    try confirm(upTo: end, of: client, in: step)
+                    continue
+                }
+                if newest > offered { try step.history.setValue(newest, named: offeredName) }
+                return wanted
+            }
+            return []
+        }
+    }
+
+    package static func dropAll(of client: isolated RoostClient) throws(Failure) {
+        try client.step { try confirm(upTo: .max, of: client, in: $0) }
+    }
+
+    /// Returns when an update waits. It throws when the task is cancelled or the client is closed.
+    package static func waitForOne(of client: isolated RoostClient) async throws(Failure) {
+        let sql: String = "SELECT id FROM scriptUpdate WHERE reader = 'bot' LIMIT 1"
+        while try client.read({ try $0.numbers(sql) }).isEmpty {
+            guard !Task.isCancelled else { throw .cancelled }
+            await client.nextChange()
+        }
+    }
+
+    private static func confirm(upTo last: Int64, of client: isolated RoostClient, in step: Step) throws {
+        let sql: String = """
+            SELECT conversation, max(message.id) FROM scriptUpdate JOIN message ON message.id = message
+            WHERE reader = 'bot' AND scriptUpdate.id <= ? AND person IS NULL GROUP BY conversation
+            """
+        for row in try step.history.rows(sql, [last]) {
+            try client.markRead(row[0], upTo: row[1] as RoostClient.Message.ID, in: step)
+        }
+        try UpdateLog(step.history).remove(of: .bot, where: "id <= ?", [last])
+    }
+}

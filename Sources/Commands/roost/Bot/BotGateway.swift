@@ -1,0 +1,69 @@
+import Foundation
+import RoostClient
+import RoostCore
+
+/// The start and the life of `roost bot serve`.
+struct BotGateway: Sendable {
+    let client: RoostClient
+    let user: String
+    let directory: URL
+
+    /// A hook keeps the conversation that its name had at first. Anybody could take the name later.
+    func prepare(hooks: [String], renewingSecrets: Bool) async throws -> BotSecrets {
+        guard await client.state != .needsLink else { throw ChatFailure.notLinked }
+        try await BotUpdates.keep(on: client)
+        let stored: BotSecrets? = renewingSecrets ? nil : try BotSecrets(in: directory)
+        let id: Int64 = try await BotRecords.number(of: user, on: client)
+        var secrets: BotSecrets = stored ?? BotSecrets(id: id)
+        for name in hooks where !secrets.hooks.contains(where: { $0.name == name }) {
+            secrets.addHook(name, to: try await conversation(named: name))
+        }
+        try secrets.save(in: directory)
+        return secrets
+    }
+
+    private func conversation(named text: String) async throws -> String {
+        let chats: BotChats = BotChats(client: client, user: user)
+        do {
+            if text.hasPrefix("@") || text.hasPrefix("~") { return try await chats.conversation(text) }
+            return try await GroupName(text).group(of: client)
+        } catch let refusal as BotRefusal {
+            throw ChatFailure("--hook \(text): \(refusal.text)")
+        }
+    }
+
+    /// Ends only with a failure.
+    func run(_ stored: BotSecrets, hooks: [String], host: String, port: Int, showsSecrets: Bool) async throws {
+        var served: BotSecrets = stored
+        served.hooks.removeAll { !hooks.contains($0.name) }
+        let files: BotFiles = try await BotFiles(client: client, folder: directory.appending(path: "bot-files"))
+        let server: BotPort = BotPort(
+            secrets: served, methods: BotMethods(client: client, user: user, files: files),
+            hooks: Hooks(spool: Spool(in: directory), files: files))
+        let (ports, listening): (AsyncStream<Int>, AsyncStream<Int>.Continuation) = AsyncStream.makeStream()
+        try await withThrowingTaskGroup(of: Void.self) { [served] group in
+            group.addTask {
+                do {
+                    try await server.run(host: host, port: port) { listening.yield($0) }
+                } catch  where !Task.isCancelled {
+                    throw ChatFailure(
+                        "cannot listen on port \(port) of \(host): choose another with --listen (\(error))")
+                }
+            }
+            group.addTask {
+                guard let port = await ports.first(where: { _ in true }) else { return }
+                var (stored, served): (BotSecrets, BotSecrets) = (stored, served)
+                served.address = "http://\(host.contains(":") ? "[\(host)]" : host):\(port)"
+                stored.address = served.address
+                try stored.save(in: directory)
+                Output.write(served.lines(withSecrets: showsSecrets).map { $0.escapedForTerminal + "\n" }.joined())
+                let warnings: ScriptWarnings = ScriptWarnings(client: client)
+                try await FailureReport(client).during {
+                    try await warnings.during { for await event in client.events { try await warnings.print(event) } }
+                }
+            }
+            defer { group.cancelAll() }
+            try await group.next()
+        }
+    }
+}

@@ -1,0 +1,63 @@
+import Foundation
+import HTTPTypes
+import RoostClient
+import RoostTyping
+
+/// People and groups, as the Bot API names them.
+struct BotChats: Sendable {
+    let client: RoostClient
+    let user: String
+
+    /// The conversation of a `chat_id`. A message to a mistyped name would wait until somebody registers it.
+    func conversation(_ given: String) async throws -> String {
+        let text: String = given.trimmingCharacters(in: .whitespacesAndNewlines)
+        if let number = Int64(text) {
+            guard let chat = try await BotRecords.chat(number, on: client) else {
+                throw BotRefusal.bad("chat not found: take the number from an update, or from getChat with @NAME")
+            }
+            guard chat.isCurrent else {
+                throw BotRefusal(.forbidden, "the account of this chat was deleted, and \(chat.name) has a new holder")
+            }
+            return chat.name
+        }
+        guard text.hasPrefix("@") || text.hasPrefix("~") else {
+            throw BotRefusal.bad("chat_id must be a number, @NAME, or a group's id with its ~")
+        }
+        let name: String = text.hasPrefix("~") ? text : Typed.nameOrText(text)
+        if try await client.messages(in: name, limit: 1).contains(where: { $0.status != .failed }) { return name }
+        if name.hasPrefix("~") { return try await client.group(name).id }
+        guard try await client.findUser(.name(name)) != nil else {
+            throw BotRefusal.bad("chat not found: there is no user \(name)")
+        }
+        try await BotRecords.meet(name, on: client)
+        return name
+    }
+
+    func person(_ name: String, at time: Date = .distantFuture) async throws -> JSONValue {
+        .object([
+            "id": .integer(try await BotRecords.number(of: name, at: time, on: client)), "is_bot": .flag(name == user),
+            "first_name": .text(name), "username": .text(name),
+        ])
+    }
+
+    /// The event that adds this account to a group comes before the client has fetched the title.
+    func learnTitle(of group: String) async throws {
+        guard try await BotRecords.title(of: group, on: client) == group, await client.connection.isConnected else {
+            return
+        }
+        do {
+            _ = try await withTimeout(.seconds(5)) { try await client.group(group) }
+        } catch {
+            // The account may be out again. The update must come all the same, with the id as its title.
+        }
+    }
+
+    func chat(_ name: String, at time: Date = .distantFuture) async throws -> JSONValue {
+        let id: JSONValue = .integer(try await BotRecords.number(of: name, at: time, on: client))
+        guard name.hasPrefix("~") else {
+            return .object(["id": id, "type": .text("private"), "first_name": .text(name), "username": .text(name)])
+        }
+        let title: String = try await BotRecords.title(of: name, on: client)
+        return .object(["id": id, "type": .text("group"), "title": .text(title), "roost_address": .text(name)])
+    }
+}
