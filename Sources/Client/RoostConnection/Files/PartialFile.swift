@@ -9,9 +9,6 @@ final class PartialFile: Sendable {
     private let place: SavePlace
     private let file: LocalFile
 
-    /// How many numbers a taken name can get.
-    private static let namesMax = 1000
-
     /// Opens the hidden file, or creates it.
     init(_ reference: SharedFile, to place: SavePlace) throws(TransferFailure) {
         if case .file(let path) = place, access(path, F_OK) == 0 { throw .exists(path: path) }
@@ -98,11 +95,9 @@ final class PartialFile: Sendable {
             return path
         case .folder:
             let name = LocalName(reference.name)
-            for number in 1...PartialFile.namesMax {
-                let path = "\(place.folder)/\(name.numbered(number))"
-                if try isReserved(path) { return path }
-            }
-            throw .exists(path: "\(place.folder)/\(name)")
+            var number: Int = 1
+            while try !isReserved("\(place.folder)/\(name.numbered(number))") { number += 1 }
+            return "\(place.folder)/\(name.numbered(number))"
         }
     }
 

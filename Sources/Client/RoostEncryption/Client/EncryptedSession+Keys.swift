@@ -124,6 +124,11 @@ extension EncryptedSession {
         if link.reportedKeyless.insert(user).inserted { tell(.hasNoKeys(user)) }
     }
 
+    /// Whether the nodes have said on this connection that an account has no keys, and none have come since.
+    public func hasNoKeys(_ user: UserName) -> Bool {
+        link.reportedKeyless.contains(user) && keys[user].chain.identity == nil
+    }
+
     private mutating func append(_ answer: KeysAnswer, now: WallTime, random: inout some Randomness) {
         let user = answer.user
         let before = keys[user].chain

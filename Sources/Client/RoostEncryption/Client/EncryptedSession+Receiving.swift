@@ -70,9 +70,7 @@ extension EncryptedSession {
             keep(incoming, as: message, nextTryAt: link.hasDrained ? now + UnreadMessage.firstTryDelay : nil)
             if !incoming.isControl, isListed { output.transaction.append(.waiting(incoming.place, message)) }
         case .format where !incoming.isControl && ![PersonBody.format, GroupBody.format].contains(incoming.body.first):
-            let id = MessageID(
-                ofPayload: [UInt8](
-                    joining: incoming.route.bytes, .u64(incoming.place.key.stream), .u64(incoming.place.number)))
+            let id: MessageID = MessageID(ofUnknown: incoming)
             output.transaction.append(.show(Message(id: id, place: incoming.place, content: .unknown)))
         case .device, .members:
             // The author may have written it in good faith, just before its removal.

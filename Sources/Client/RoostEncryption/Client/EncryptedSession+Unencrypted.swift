@@ -8,6 +8,14 @@ extension MessageID {
         self.init(ofBytes: MessageID.unencryptedMark + Primitives.hash(name).prefix(MessageID.byteCount / 2))
     }
 
+    /// The id of a body in no known format. The formats of encrypted bodies have numbers below that of a tab.
+    init(ofUnknown incoming: Incoming) {
+        let name: [UInt8] = [UInt8](
+            joining: incoming.route.bytes, .u64(incoming.place.key.stream), .u64(incoming.place.number))
+        let isPlain: Bool = (incoming.body.first ?? .max) >= UInt8(ascii: "\t")
+        self = isPlain ? MessageID(unencrypted: name) : MessageID(ofPayload: name)
+    }
+
     /// Whether the message came without encryption, so that nothing proves its author.
     public var isOfUnencrypted: Bool { bytes.starts(with: MessageID.unencryptedMark) }
 }

@@ -69,9 +69,10 @@ extension Denial {
     package static func taken(_ handle: Handle) -> Denial { handle.kind == .email ? emailTaken : mobileTaken }
 
     /// The same error, with the list of devices to choose from.
-    static func tooManyDevices(listing devices: [Account.Device]) -> Denial {
+    static func tooManyDevices(listing devices: [Account.Device], linked: [DeviceID]) -> Denial {
         var error = tooManyDevices
         error.devices = devices
+        error.linked = devices.map(\.id).filter(linked.contains)
         return error
     }
 

@@ -27,6 +27,8 @@ public struct Denial: Error, Equatable {
     private(set) var retryS: UInt64?
     /// The devices of which a login can replace one.
     var devices: [Account.Device]?
+    /// Those of them that the chain lists.
+    var linked: [DeviceID]?
     /// What a linked device signs to get a new token.
     var challenge: [UInt8]?
 

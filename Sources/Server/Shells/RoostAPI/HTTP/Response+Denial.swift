@@ -10,7 +10,9 @@ extension Response {
             status = denial.status
         } else {
             let devices: [DeviceAnswer]? = denial.devices?.map { DeviceAnswer($0) }
-            let answer = ErrorAnswer(denial.code, denial.text, devices: devices, challenge: denial.challenge)
+            let linked: [String]? = denial.linked?.map { String($0) }
+            let answer = ErrorAnswer(
+                denial.code, denial.text, devices: devices, linked: linked, challenge: denial.challenge)
             self = Response(status: denial.status, headers: denial.fields, body: .init(byteBuffer: answer.json()))
         }
     }

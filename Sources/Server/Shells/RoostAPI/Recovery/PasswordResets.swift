@@ -42,7 +42,8 @@ struct PasswordResets: ClientFeature {
                 throw Denial.unknownDevice
             }
             guard replaced != nil || account.devices.count < Limits.devicesMax else {
-                throw Denial.tooManyDevices(listing: account.devices)
+                let linked: [DeviceID] = try await accounts.linked.all(of: account.name)
+                throw Denial.tooManyDevices(listing: account.devices, linked: linked)
             }
         }
         let record = try await accounts.admission.random.newRecord(of: password, client: .account(account.name))

@@ -179,13 +179,18 @@ public struct ErrorAnswer: Codable, Equatable, Sendable {
     public let error: Fault
     /// With ``Code/tooManyDevices``: the account's devices, one of which can be replaced.
     public let devices: [DeviceAnswer]?
+    /// The ids of those ``devices`` that are linked.
+    public let linked: [String]?
     /// With ``Code/unknownDevice``: what a linked device signs to get a new token.
     public let challenge: Data?
 
     /// Creates the response body.
-    public init(_ code: Code, _ text: String, devices: [DeviceAnswer]? = nil, challenge: [UInt8]? = nil) {
+    public init(
+        _ code: Code, _ text: String, devices: [DeviceAnswer]? = nil, linked: [String]? = nil, challenge: [UInt8]? = nil
+    ) {
         error = Fault(code: code, text: text)
         self.devices = devices
+        self.linked = linked
         self.challenge = challenge.map { Data($0) }
     }
 
