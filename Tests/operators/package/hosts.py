@@ -4,10 +4,12 @@ The first run downloads Debian into .build/tools, which takes minutes.
 """
 
 import functools
+import re
 import shutil
 import subprocess
 
 from harness import nodes
+from harness.http_client import request
 from harness.waiting import wait_for
 
 from . import debian_host, internet, sandbox, traffic
@@ -173,6 +175,41 @@ def backup(options, authority, boot):
     with step("the timer leaves with the package"):
         host.run("apt remove -y roost")
         assert "roost" not in host.run("systemctl list-timers; find /etc/systemd")
+
+
+@on_hosts
+def bot(_options, _authority, boot):
+    host = boot()
+    host.run(f"""{INSTALL}; printf 'name: n1\ndata: /var/lib/roost\n' >/etc/roost/roost.yaml; systemctl start roost
+        roost init --slots 8; ROOST_PASSWORD=long-enough roost listen --count 0 --user early --register""")
+
+    def pid():
+        return host.run("systemctl show --value --property MainPID roost-bot@robot").strip()
+
+    def alert(text):
+        wait_for("the gateway", lambda: host.run(f"cat /proc/{pid()}/net/tcp", status=None).count(":1F91 00000000"))
+        request("POST", f"http://{host.address}:8081/hooks/{secret}", text.encode()).ok()
+        contains(host.run("roost listen --count 1"), text)
+
+    with step("the manual's commands start a gateway, and the journal gets no secret"):
+        page = (nodes.ROOT / "Sources/Docs/Apps/Bots.md").read_text().replace("sudo ", "env ")
+        [commands] = [block for block in page.split("```")[1::2] if "enable --now roost-bot@" in block]
+        commands = commands.replace(f"https://{DOMAIN}", "http://127.0.0.1:7400 --listen 0.0.0.0:8081")
+        *start, show = commands.replace("--hook ops", "--hook @early").strip().splitlines()
+        host.run("\n".join(start))
+        secret = wait_for("the hook", lambda: re.search(r"/hooks/(\S+)", host.run(show, status=None)), pause=0.5)[1]
+        alert("first alert")
+        assert not re.search(f"Token|{secret}", host.run("journalctl --unit roost-bot@robot"))
+    with step("it returns after a kill and after an upgrade, without the password"):
+        host.run("sed -i /ROOST_PASSWORD/d /etc/roost/bot-robot.env")
+        for command in "systemctl kill --signal KILL roost-bot@robot", "dpkg --install roost.deb":
+            before = pid()
+            host.run(command)
+            wait_for("a new gateway", lambda before=before: pid() not in (before, "0"), pause=0.5)
+            alert(command)
+    with step("it leaves with the package, and its keys stay"):
+        contains(host.run("DEBIAN_FRONTEND=noninteractive apt purge -y roost"), "roost-bot-robot are not deleted")
+        assert pid() == "0" and "roost" not in host.run("find /etc/systemd")
 
 
 @on_hosts

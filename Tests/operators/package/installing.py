@@ -32,6 +32,8 @@ def check_deb(options):
         contains(run(*shell, "cat /lib/systemd/system/roost-backup.{timer,service}"), "\nOnCalendar=",
                  "\nExecStart=/usr/bin/roost backup ")
         contains(run(*shell, "ls /usr/share/roost/monitoring"), "roost-alerts.yml", "grafana.json")
+    with step("it has the unit for bots"):
+        contains(run(*shell, "cat /lib/systemd/system/roost-bot@.service"), "\nExecStart=/usr/bin/roost bot serve ")
     with step("the manual page and the completions know the commands"):
         page = "zcat /usr/share/man/man1/roost.1.gz | groff -man -Tutf8 -P-cbou"
         assert run(*shell, f"{page} -ww -z") == ""

@@ -68,7 +68,7 @@ def test_the_deb_is_small(packed):
 @pytest.mark.long
 @pytest.mark.optimized
 @pytest.mark.needs(*PACKING, *SANDBOX, *INTERNET, *debian_host.PACKAGES, "chromium", "libnss3-tools", "procps")
-@pytest.mark.parametrize("story", [hosts.cluster, hosts.by_hand, hosts.backup, hosts.calls])
+@pytest.mark.parametrize("story", [hosts.cluster, hosts.by_hand, hosts.backup, hosts.bot, hosts.calls])
 def test_clean_hosts(packed, story):
     debian_host.clean_root()
     debian_host.download("coturn")

@@ -23,7 +23,7 @@ add_operator_files() {
     local share=$1/usr/share
     packaged_unit | write_file "$1/lib/systemd/system/roost.service"
     install -D -m 644 -t "$share/roost" "$debian/roost.yaml" "$root"/cluster/{proxy/*,systemd/media-disk.conf}
-    for unit in roost-backup.service roost-follow.service; do
+    for unit in roost-backup.service roost-follow.service roost-bot@.service; do
         sed 's#/usr/local/bin/#/usr/bin/#' "$root/cluster/systemd/$unit" | write_file "$1/lib/systemd/system/$unit"
     done
     install -m 644 "$root/cluster/systemd/roost-backup.timer" "$1/lib/systemd/system"

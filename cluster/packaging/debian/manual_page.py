@@ -11,6 +11,7 @@ from typing import Any
 FILES = {
     "/etc/roost/roost.yaml": "The settings of roost.service. Its keys are the flags of roost node.",
     "/etc/roost/backup.env": "TARGET and OPTIONS for roost-backup.timer and roost-follow.service.",
+    "/etc/roost/bot-NAME.env": "ROOST_PASSWORD and OPTIONS for roost-bot@NAME.service.",
     "/usr/share/roost/monitoring": "Alert rules for Prometheus, and a dashboard for Grafana.",
     "/var/lib/roost": "The node's data.",
     "/usr/share/roost": "Example settings, files for HAProxy and nginx, and a hook for certbot.",
