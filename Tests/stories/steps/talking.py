@@ -5,8 +5,11 @@ import itertools
 import json
 
 from harness import nodes
+from harness.gateway import Gateway
+from harness.http_client import request
 from operators.restoring.case import upload
 
+from ..sites import knows
 from ..step import Declined, Step
 
 
@@ -63,6 +66,31 @@ class SendFile(Write):
     def note(self, model):
         model.write(self.name, self.chat, has_file=True)
         model.store_file(self.name)
+
+
+class WriteAsBot(Write):
+    """The device runs the gateway in place of its chat. It writes through the Bot API and a hook, and is killed."""
+
+    weight = 1
+    works_in_a_cut = False
+
+    def perform(self, world):
+        if not knows(world.roost, "bot"):
+            raise Declined
+        device, chat = world.device(self.name), world.address(self.chat)
+        text, site = world.model.text(self.name, self.chat), world.sites[device.region]
+        device.quit()
+        login = "--user", device.user, "--node", site.node.url
+        with Gateway(world.command(device=device.name), world.folder / "gateway.txt", site.port + 35, login) as bot:
+            bot.start("--hook", chat)
+            bot.insist("sendMessage", chat_id=chat, text=text)
+            request("POST", bot.hooks[chat], f"{text}_alert".encode()).ok()
+        device.earlier_output += bot.log.read_text()
+
+    def note(self, model):
+        model.write(self.name, self.chat)
+        model.write(self.name, self.chat)
+        model.messages[-1].text += "_alert"
 
 
 class Upload(Step):
