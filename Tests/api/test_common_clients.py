@@ -75,6 +75,17 @@ def test_an_upgrade_waits_for_the_answers_before_it(node, port, token):
     assert before.count(b'"user":"alice"') == 2 and b'"welcome"' in after, received
 
 
+@pytest.mark.parametrize("offset", [0, 2], ids=["client", "admin"])
+def test_a_used_connection_answers_health_checks_without_a_token(node, port, offset):
+    statuses = []
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port + offset, timeout=PATIENCE)) as connection:
+        for method, path in ("GET", "/v1/me"), ("HEAD", "/livez"), ("GET", "/livez"), ("GET", "/readyz"):
+            connection.request(method, path)
+            answer = connection.getresponse()
+            statuses.append((answer.status, bool(answer.read()), answer.will_close))
+    assert statuses == [(401, True, False), (200, False, False), (200, True, False), (200, True, False)]
+
+
 @pytest.mark.parametrize("method, path, body, status", [
     ("POST", "/v1/users", bytes(17_000), 413), ("GET", "/v1//me", None, 404), ("GET", "/v1/connect", None, 426),
     ("GET", "/readyz", None, 200), ("GET", "/v1/me", None, 401), ("GET", "/v1/openapi.json", None, 200),

@@ -7,6 +7,7 @@ from typing import Any
 import schemathesis
 
 ADDRESSES = json.loads(pathlib.Path("addresses.json").read_text())
+schemathesis.serializer.alias("application/offset+octet-stream", "application/octet-stream")
 
 
 def with_own_addresses(value: Any) -> Any:

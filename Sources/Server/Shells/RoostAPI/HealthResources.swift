@@ -17,10 +17,14 @@ package struct HealthResources: ClientFeature {
     }
 
     func check(_ request: Request, _ context: ResourceContext) async throws -> Response {
+        guard let response = response(to: request) else { throw Denial(.missing, .notFound, "no such path") }
+        return response
+    }
+
+    /// `nil` if the request is for another path.
+    package func response(to request: Request) -> Response? {
         let query: Substring = Substring(request.uri.query ?? "")
-        guard let answer = HealthAnswer(path: request.uri.path, query: query, health: health) else {
-            throw Denial(.missing, .notFound, "no such path")
-        }
+        guard let answer = HealthAnswer(path: request.uri.path, query: query, health: health) else { return nil }
         return Response(
             status: answer.isGood ? .ok : .serviceUnavailable,
             headers: [.contentType: answer.contentType, .cacheControl: "no-store"],

@@ -45,7 +45,7 @@ package final class AdminPort: Sendable {
         let responder = AdminResponder(
             AdminGuard(token: token, hosts: settings.access.adminHosts + [host]), audit: audit,
             door: DashboardDoor(adminToken: token, files: files, audit: audit), readToken: ReadToken(files: files),
-            encryption: OptionalTLS(proxies: settings.access.trustedProxies))
+            encryption: OptionalTLS(proxies: settings.access.trustedProxies), health: health)
         let (service, running) = start(
             responder, .hostname(host, port: port), health: health, logger: logger, announce)
         do {

@@ -19,11 +19,15 @@ final class AdminResponder: HTTPResponder {
     let readToken: ReadToken
     let encryption: OptionalTLS
     private let operators: AdminGuard
+    private let health: HealthResources
     private let resources = Mutex<RouterResponder<ResourceContext>?>(nil)
     private let exports = Mutex<RateTable>(RateTable(Rate(burst: 1, interval: .seconds(60)), rowCountLog2: 2))
 
-    init(_ operators: AdminGuard, audit: AuditTrail, door: DashboardDoor, readToken: ReadToken, encryption: OptionalTLS)
-    {
+    init(
+        _ operators: AdminGuard, audit: AuditTrail, door: DashboardDoor, readToken: ReadToken, encryption: OptionalTLS,
+        health: any HealthService
+    ) {
+        self.health = HealthResources(health)
         self.door = door
         self.readToken = readToken
         self.encryption = encryption
@@ -38,6 +42,9 @@ final class AdminResponder: HTTPResponder {
 
     func respond(to request: Request, context: ResourceContext) async throws -> Response {
         let head: HTTPRequest = request.head
+        if head.onlyReads, let check = health.response(to: request) {
+            return request.method == .head ? check.createHeadResponse() : check
+        }
         var response: Response
         do {
             let hasTLS: Bool = await encryption.secures(request.head, from: context.clientAddress, on: context.channel)
