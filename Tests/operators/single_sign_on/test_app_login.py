@@ -41,7 +41,8 @@ class Shop(Site):
         self.app = app
 
     def name(self, subject, node=0, **changes):
-        return self.call("app/users", self.app.body(subject, **changes), node=node)["user"]
+        url = f"{self.nodes[node].url}/v1/app/users"
+        return request("POST", url, self.app.body(subject, **changes)).ok().json()["user"]
 
     def ticket(self, subject, **changes):
         return self.call("app/tickets", self.app.body(subject, **changes), node=0)

@@ -9,6 +9,9 @@ struct AppLoginResources: ClientFeature {
     private static let attemptsMax: Int = 7
     /// Until this attempt, a request waits for another one that is making the account. Then it finishes that work.
     private static let patientAttempts: Int = 3
+    /// No attempt begins after this time, so that a silent region does not outlast the request.
+    private static let retryTime: TimeSpan = .seconds(10)
+    private static let conflicts: [ErrorAnswer.Code] = [.changedMeanwhile, .nameTaken]
 
     let app: any AppLoginProvider
     let access: SignOnAccess
@@ -79,23 +82,37 @@ struct AppLoginResources: ClientFeature {
 
     /// The backend and a browser may ask at once, also in two regions. All get the same account.
     private func account(of login: AppLogin, from address: IPAddress) async throws -> Found {
-        let person: String = login.person.key
-        for attempt in 1...Self.attemptsMax {
-            let tie: SignOnIdentity.Tie? = try await access.identity(of: person).tie
-            if let tie, let account = try await access.account(of: tie, person: person) {
-                if tie.heldUntil > 0 { try await access.complete(tie, of: visit(of: login), with: account) }
-                return Found(account: account, tie: tie, isNew: false)
-            }
-            let isHeld: Bool = tie?.heldUntil ?? 0 > WallClock.seconds
+        let end: Instant = Instant.now + Self.retryTime
+        for attempt in 1...Self.attemptsMax where Instant.now < end {
             do {
-                if !isHeld || attempt > Self.patientAttempts { return try await create(login, after: tie, address) }
-            } catch let denial as Denial where [.alreadyConnected, .changedMeanwhile, .nameTaken].contains(denial.code)
-            {
-                if denial.code == .alreadyConnected, !isHeld { try await access.forget(tie, of: person) }
+                if let found = try await find(login, from: address, waits: attempt <= Self.patientAttempts) {
+                    return found
+                }
+            } catch let denial as Denial where denial.isTemporary || Self.conflicts.contains(denial.code) {
+                // Rival writes of one register can end without a known outcome. The next attempt reads it.
+                if denial.isTemporary, attempt == Self.attemptsMax || Instant.now >= end { throw denial }
             }
             try await Task.sleep(for: .milliseconds(attempt * Int.random(in: 50...250)))
         }
         throw Denial.overloaded
+    }
+
+    /// One attempt; `nil` if it waits for another request.
+    private func find(_ login: AppLogin, from address: IPAddress, waits: Bool) async throws -> Found? {
+        let person: String = login.person.key
+        let tie: SignOnIdentity.Tie? = try await access.identity(of: person).tie
+        let isHeld: Bool = tie?.heldUntil ?? 0 > WallClock.seconds
+        if isHeld, waits { return nil }
+        if let tie, let account = try await access.account(of: tie, person: person) {
+            if tie.heldUntil > 0 { try await access.complete(tie, of: visit(of: login), with: account) }
+            return Found(account: account, tie: tie, isNew: false)
+        }
+        do {
+            return try await create(login, after: tie, address)
+        } catch let denial as Denial where denial.code == .alreadyConnected {
+            if !isHeld { try await access.forget(tie, of: person) }
+            return nil
+        }
     }
 
     /// The name is random: one that follows from the subject would reveal it, and a stranger could take it first.
