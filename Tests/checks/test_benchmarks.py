@@ -52,6 +52,13 @@ def test_absent_people_get_everything_at_the_end(node):
     assert "for one message" in check(BENCH, "comparison", "--day", node.folder)
 
 
+def test_the_gateway_is_compared_with_the_library(roost):
+    with network.free_ports() as port:
+        output = check(build.ROOT / "bench/gateway", roost, "--bench", BENCH, "--messages", 5, "--rounds", 2,
+                       "--port", port)
+    assert "rate against the library" in output and "growth of memory" in output
+
+
 def test_a_comparison_shows_both_loads(tmp_path):
     check(BENCH, *SCENARIOS["floor"].split(), "--json", tmp_path / "run")
     for server in ("roost-1", "mosquitto"):

@@ -27,6 +27,7 @@ struct RoostBench: AsyncParsableCommand {
                     Three nodes with up to millions of idle accounts: memory, starts, pauses, a join and a leave.
             idle    Many idle authenticated sockets: the memory that the node needs for each.
             client  The client library: bytes, CPU and latency that encryption adds, and opening a long history.
+            library One client of the library writes to another at full speed: ./bench/gateway compares with this.
 
             peer    The load of `pairs` on another kind of server, or on a running relay: ./bench/compare starts these and
                     compares them.
@@ -45,7 +46,7 @@ struct RoostBench: AsyncParsableCommand {
         subcommands: [
             PairsCommand.self, FloorCommand.self, GroupCommand.self, OfflineCommand.self, SweepCommand.self,
             MixedCommand.self, ChaosCommand.self, RebalanceCommand.self, HostileCommand.self, StormCommand.self,
-            IdleCommand.self, ClientCommand.self, PopulationCommand.self, GrowthCommand.self,
+            IdleCommand.self, ClientCommand.self, LibraryCommand.self, PopulationCommand.self, GrowthCommand.self,
             ScaleCommand.self, PeerCommand.self, PeerIdleCommand.self, PeerMixedCommand.self, ComparisonCommand.self,
             TableCommand.self,
             RelayCommand.self, StormSocketsCommand.self, AttackerPoolCommand.self,

@@ -1,6 +1,5 @@
 import ArgumentParser
 import Foundation
-import RoostConnection
 
 struct ClientCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -28,10 +27,7 @@ struct ClientCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        try await Drafts.find(amongReady: [NodeAddress(node)])
-        let name = "bench-\(String(UInt32.random(in: .min ... .max), radix: 36))"
-        let run = ClientRun(
-            node: try NodeAddress(node), name: name, directory: URL(filePath: directory).appending(path: name))
+        let run = try await ClientRun(at: node, below: directory)
         let report = try await run.measure(messages: messages, history: history)
         try FileManager.default.removeItem(at: run.directory)
         print(Drafts.labelled(report.text))

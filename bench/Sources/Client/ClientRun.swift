@@ -6,7 +6,7 @@ import RoostCore
 import RoostEncryption
 import RoostFrames
 
-/// Two people with the library. Only one client runs at a time, so the CPU time of the process is its own.
+/// Two people with the library. In `measure` only one client runs at a time, so the process's CPU time is its own.
 struct ClientRun {
     typealias Times = ClientReport.Times
 
@@ -21,13 +21,28 @@ struct ClientRun {
     private var writer: String { "\(name)-writer" }
     private var reader: String { "\(name)-reader" }
 
+    init(at node: String, below folder: String) async throws {
+        self.node = try NodeAddress(node)
+        name = "bench-\(String(UInt32.random(in: .min ... .max), radix: 36))"
+        directory = URL(filePath: folder).appending(path: name)
+        try await Drafts.find(amongReady: [self.node])
+    }
+
+    /// Messages a second, while both clients run.
+    func rate(of messages: Int) async throws -> Double {
+        let (alice, bob): (RoostClient, RoostClient) = try await meet()
+        let start: ContinuousClock.Instant = .now
+        async let arrival: Void = receive(messages, on: bob)
+        for _ in 0..<messages { try await alice.send(ClientRun.text, to: reader) }
+        await arrival
+        let seconds: Double = start.duration(to: .now).seconds
+        await alice.close()
+        await bob.close()
+        return Double(messages) / seconds
+    }
+
     func measure(messages: Int, history: Int) async throws -> ClientReport {
-        var (alice, bob) = (try await open(writer), try await open(reader))
-        try await alice.register(name: writer, password: password)
-        try await bob.register(name: reader, password: password)
-        // After this, the writer's messages carry no handshake.
-        try await bob.send("hello", to: writer)
-        await receive(1, on: alice)
+        var (alice, bob) = try await meet()
         let device = await bob.deviceID
         await bob.close()
 
@@ -66,6 +81,16 @@ struct ClientRun {
             messages: messages, addedBytes: bytes - ClientRun.text.utf8.count, encrypted: encrypted, plain: plain,
             bare: bare, receivingCPU: receiving.cpu / Double(messages), history: history, opening: opening,
             searching: searching, scrubbing: scrubbing)
+    }
+
+    /// The writer and the reader. After this, the writer's messages carry no handshake.
+    private func meet() async throws -> (RoostClient, RoostClient) {
+        let (alice, bob): (RoostClient, RoostClient) = (try await open(writer), try await open(reader))
+        try await alice.register(name: writer, password: password)
+        try await bob.register(name: reader, password: password)
+        try await bob.send("hello", to: writer)
+        await receive(1, on: alice)
+        return (alice, bob)
     }
 
     private func open(_ user: String) async throws -> RoostClient {
