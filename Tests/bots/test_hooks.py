@@ -11,12 +11,12 @@ import urllib.parse
 
 import pytest
 
-from harness import packages, plaintext
+from harness import nodes, packages, plaintext
 from harness.http_client import request
 from harness.operating import finish, run
 from harness.waiting import wait_for
 
-from .stage import refusal
+from .stage import of_type, refusal
 
 HOOKS = "--hook", "ops", "--hook", "@ann"
 FIRING = {
@@ -112,7 +112,15 @@ def test_an_alert_for_a_group_that_the_account_has_left_is_reported(bot, ann):
     left = bot.call("createGroup", name="Left", members=["ann"], key="left")["roost_address"]
     bot.restart("--hook", left).call("leaveChat", chat_id=left)
     post(bot.hooks[left], b"nobody hears this")
-    wait_for("the warning", lambda: "nobody hears this" in bot.log.read_text())
+    assert "not in this group" in bot.take(of_type("notDelivered"))[-1]["roost_event"]["text"]
+
+
+def test_an_alert_that_never_becomes_a_message_is_reported_on_standard_error(stage, bot):
+    nodes.register(stage.node, "tom")
+    bot.restart("--hook", "@tom")
+    stage.run("operator", "user", "delete", "tom", "--yes", "--data", stage.node.folder / "data")
+    post(bot.hooks["@tom"], b"too late for tom")
+    wait_for("the warning", lambda: "too late for tom" in bot.log.read_text())
 
 
 @pytest.mark.needs("prometheus-alertmanager")

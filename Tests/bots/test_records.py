@@ -25,7 +25,7 @@ def test_the_secrets_the_numbers_and_the_updates_of_the_sample_open(stage):
     assert (bot.token, bot.hooks) == (TOKEN, {"@bob": f"{bot.url}/hooks/{SECRET}"})
     # Only the first had been offered.
     updates = bot.call("getUpdates", offset=100)
-    assert [update["update_id"] for update in updates] == [3, 5, 6, 8]
+    assert [update["update_id"] for update in updates] == [100, 101, 102, 103]
     edit, reaction, loss, notice = (update[key] for update in updates for key in update if key != "update_id")
     assert (edit["text"], edit["from"]["id"]) == ("answer", BOB)
     assert (reaction["message_id"], reaction["date"], reaction["new_reaction"][0]["emoji"]) == (1, 1799215437, "👍")

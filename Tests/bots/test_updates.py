@@ -58,8 +58,10 @@ def test_an_update_is_offered_until_an_offset_passes_it(bot, bob):
 def test_an_offset_confirms_only_what_was_offered(bot, bob):
     bob.enter("never offered")
     has_tick(bob, "never offered")
-    assert texts(bot.call("getUpdates", offset=10**12)) == ["never offered"]
-    assert bot.call("getUpdates", offset=10**12) == []
+    # The first answer may get lost.
+    for _ in range(2):
+        assert texts(updates := bot.call("getUpdates", offset=10**6)) == ["never offered"]
+    assert bot.call("getUpdates", offset=updates[0]["update_id"] + 1) == []
 
 
 def test_pending_updates_are_dropped_only_on_request(bot, bob):

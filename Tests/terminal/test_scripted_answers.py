@@ -90,7 +90,7 @@ def test_the_next_listener_prints_once_what_a_send_has_fetched(pair):
     bob.roost("send", name(robot), "--react", question, "👍")
     fetch_until(robot, bob, "SELECT * FROM reaction")
     assert events(robot, 0) == []
-    for expected in ([("changed", "deleted"), ("message", "info"), ("changed", "text")], []):
+    for expected in ([("changed", "deleted"), ("earlier", "info"), ("changed", "text")], []):
         bob.roost("send", name(robot), "end")
         assert [(line["event"], line["type"]) for line in events(robot, 1)] == [*expected, ("message", "text")]
 

@@ -144,7 +144,7 @@ extension RoostClient {
         }
     }
 
-    static let tooManyTransfers = Failure.transferFailed(reason: "too many files wait: try again later")
+    package static let tooManyTransfers = Failure.transferFailed(reason: "too many files wait: try again later")
 
     private func end(of transfer: Transfer) async throws(Failure) -> Transfer.State? {
         while try pendingTransfers().contains(where: { $0.id == transfer.id }) {

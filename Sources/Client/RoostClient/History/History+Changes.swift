@@ -43,7 +43,7 @@ extension History {
     /// that is made on this device has no time yet, and is the latest.
     func apply(_ change: Content, to id: Message.ID, by author: String, at time: Int64?) throws {
         let before: Message? = try message(id)
-        effects.trail.willChange(before, isLocal: time == nil)
+        effects.trail.willChange(before, isLocal: time == nil && author == user)
         switch change {
         case .edit(_, let text):
             try run(

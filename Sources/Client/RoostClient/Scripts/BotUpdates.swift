@@ -24,8 +24,7 @@ package enum BotUpdates {
 
     /// Confirms the updates below `offset`, and returns the next ones. Those that are not wanted are dropped.
     ///
-    /// Only what was offered can be confirmed: after the directory has come from a backup, the bot's offset is ahead.
-    /// A negative offset keeps only so many of the latest updates.
+    /// Only what was offered can be confirmed. A negative offset keeps only so many of the latest updates.
     package static func exchange(
         offset: Int64, limit: Int, of client: isolated RoostClient, isWanted: (Update) -> Bool
     ) throws(Failure) -> [Update] {
@@ -37,6 +36,7 @@ package enum BotUpdates {
                 offset < 0
                 ? try step.history.numbers(sql, [-max(offset, -.max)]).first ?? 0 : min(offset - 1, offered)
             try confirm(upTo: last, of: client, in: step)
+            if offset > offered + 1 { try renumber(from: offset, in: step.history) }
             while case let page = try log.updates(of: .bot, limit: limit), let end = page.last?.id {
                 let wanted: [Update] = page.filter(isWanted)
                 guard let newest = wanted.last?.id else {
@@ -61,6 +61,22 @@ package enum BotUpdates {
             guard !Task.isCancelled else { throw .cancelled }
             await client.nextChange()
         }
+    }
+
+    /// After the directory has come from a backup, the bot's offset is ahead. If it lost an answer and asked again, it
+    /// would confirm what it has never seen.
+    private static func renumber(from first: Int64, in history: History) throws {
+        let counter: String = "SELECT seq FROM sqlite_sequence WHERE name = 'scriptUpdate'"
+        let last: Int64 = max(try history.numbers(counter).first ?? 0, first - 1)
+        try history.run("DELETE FROM sqlite_sequence WHERE name = 'scriptUpdate'")
+        try history.run("INSERT INTO sqlite_sequence VALUES ('scriptUpdate', ?)", [last])
+        try history.run(
+            """
+            INSERT INTO scriptUpdate (reader, message, person, json)
+            SELECT reader, message, person, json FROM scriptUpdate WHERE reader = 'bot' ORDER BY id
+            """)
+        try UpdateLog(history).remove(of: .bot, where: "id <= ?", [last])
+        try history.setValue(first - 1, named: offeredName)
     }
 
     private static func confirm(upTo last: Int64, of client: isolated RoostClient, in step: Step) throws {

@@ -27,7 +27,7 @@ struct UpdateLog {
     }
 
     private static let readersName: String = "updatesFor"
-    /// For one message and one person. Notices count as one message.
+    /// For the reactions of one person to one message, and for notices.
     private static let changesMax: Int = 1000
     private static let table: String = """
         CREATE TABLE IF NOT EXISTS scriptUpdate (
@@ -94,11 +94,8 @@ struct UpdateLog {
                 forBot = try changes(from: before, to: message)
             default: continue
             }
-            if readers.contains(.listener), let id = subject?.id {
-                for kind in forListener {
-                    try remove(kind, of: id, for: .listener)
-                    try insert(kind, of: id, for: .listener)
-                }
+            if readers.contains(.listener) {
+                for kind in forListener { try insert(kind, of: subject?.id, for: .listener) }
             }
             if readers.contains(.bot) { for kind in forBot { try insert(kind, of: subject?.id, for: .bot) } }
         }
@@ -139,7 +136,8 @@ struct UpdateLog {
         }
     }
 
-    /// A message may have left again within the step.
+    /// An update shows its message as it is by then, so a second one of the same kind would repeat it. A message may
+    /// have left again within the step.
     func insert(_ kind: Update.Kind, of message: Message.ID?, for reader: Reader) throws {
         let person: String? =
             switch kind {
@@ -147,6 +145,7 @@ struct UpdateLog {
             case .reaction(let name, _, _, _): name
             case .changed, .lost, .notice: ""
             }
+        if let message, person ?? "" == "" { try remove(kind, of: message, for: reader) }
         try history.run(
             """
             INSERT INTO scriptUpdate (reader, message, person, json)

@@ -12,11 +12,15 @@ struct BotGateway: Sendable {
     func prepare(hooks: [String], renewingSecrets: Bool) async throws -> BotSecrets {
         guard await client.state != .needsLink else { throw ChatFailure.notLinked }
         try await BotUpdates.keep(on: client)
-        let stored: BotSecrets? = renewingSecrets ? nil : try BotSecrets(in: directory)
-        let id: Int64 = try await BotRecords.number(of: user, on: client)
-        var secrets: BotSecrets = stored ?? BotSecrets(id: id)
+        var secrets: BotSecrets = BotSecrets(id: try await BotRecords.number(of: user, on: client))
+        if let stored = try BotSecrets(in: directory) {
+            if renewingSecrets { secrets.hooks = stored.hooks.map(\.renewed) } else { secrets = stored }
+        }
         for name in hooks where !secrets.hooks.contains(where: { $0.name == name }) {
-            secrets.addHook(name, to: try await conversation(named: name))
+            let chat: String = try await conversation(named: name)
+            secrets.hooks.append(
+                BotSecrets.Hook(name: name, conversation: chat, chat: try await BotRecords.number(of: chat, on: client))
+            )
         }
         try secrets.save(in: directory)
         return secrets
@@ -39,7 +43,7 @@ struct BotGateway: Sendable {
         let files: BotFiles = try await BotFiles(client: client, folder: directory.appending(path: "bot-files"))
         let server: BotPort = BotPort(
             secrets: served, methods: BotMethods(client: client, user: user, files: files),
-            hooks: Hooks(spool: Spool(in: directory), files: files))
+            hooks: Hooks(chats: BotChats(client: client, user: user), spool: Spool(in: directory), files: files))
         let (ports, listening): (AsyncStream<Int>, AsyncStream<Int>.Continuation) = AsyncStream.makeStream()
         try await withThrowingTaskGroup(of: Void.self) { [served] group in
             group.addTask {
@@ -58,7 +62,12 @@ struct BotGateway: Sendable {
                 try stored.save(in: directory)
                 Output.write(served.lines(withSecrets: showsSecrets).map { $0.escapedForTerminal + "\n" }.joined())
                 let warnings: ScriptWarnings = ScriptWarnings(client: client)
-                try await FailureReport(client).during {
+                // A log outlasts the texts.
+                let report: FailureReport = FailureReport(client) { (failure: RoostClient.FailedSend) in
+                    let subject: String = failure.message.map { "message \($0)" } ?? "an alert or a file"
+                    Output.warning("\(subject) has not reached \(failure.conversation): \(failure.reason)")
+                }
+                try await report.during {
                     try await warnings.during { for await event in client.events { try await warnings.print(event) } }
                 }
             }

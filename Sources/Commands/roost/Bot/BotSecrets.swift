@@ -9,7 +9,11 @@ struct BotSecrets: Codable, Sendable {
         let name: String
         /// A user's name or a group's id.
         let conversation: String
-        let secret: String
+        /// The number of the chat, which tells the holders of a name apart.
+        var chat: Int64?
+        var secret: String = BotSecrets.random()
+
+        var renewed: Hook { Hook(name: name, conversation: conversation, chat: chat) }
     }
 
     /// Libraries take the digits before the colon for the bot's id.
@@ -27,7 +31,7 @@ struct BotSecrets: Codable, Sendable {
         do {
             self = try JSONDecoder().decode(BotSecrets.self, from: Data(contentsOf: file))
         } catch {
-            throw ChatFailure("cannot read \(file.path): check its owner, or replace it with --new-secrets")
+            throw ChatFailure("cannot read \(file.path): check its owner, or delete it to get new secrets")
         }
     }
 
@@ -38,15 +42,9 @@ struct BotSecrets: Codable, Sendable {
         try FileCopy.sync(folder: directory.path)
     }
 
-    mutating func addHook(_ name: String, to conversation: String) {
-        hooks.append(Hook(name: name, conversation: conversation, secret: BotSecrets.random()))
-    }
-
     func isToken(_ text: String) -> Bool { BotSecrets.areSame(text, token) }
 
-    func conversation(ofHook secret: String) -> String? {
-        hooks.first { BotSecrets.areSame(secret, $0.secret) }?.conversation
-    }
+    func hook(_ secret: String) -> Hook? { hooks.first { BotSecrets.areSame(secret, $0.secret) } }
 
     func lines(withSecrets: Bool) -> [String] {
         let secrets: [String] = ["Token: \(token)"] + hooks.map { "Hook for \($0.name): \(address)/hooks/\($0.secret)" }

@@ -20,6 +20,8 @@ struct ListenCommand: AsyncParsableCommand {
                             saved, when a file is in the folder of --save;
                             notSaved, when that has failed;
                             notDelivered, when an own message or file is lost;
+                            earlier, for a change of a group or a lifetime
+                            that another command has fetched;
                             missed, for a message that never came here;
                             newIdentity, when somebody has new keys;
                             devicesReplaced, when the server has gone back, and

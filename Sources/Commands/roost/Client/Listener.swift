@@ -84,14 +84,21 @@ struct Listener {
                     try await write("changed", message)
                     printedChanges[message.id] = message
                     try await ListenerUpdates.forget(message, of: client)
-                } else {
-                    // An earlier change of a group must not use up the count of a script that awaits an answer.
-                    let left: Int = messagesLeft
+                    continue
+                }
+                printed.insert(message.id)
+                if message.isOwn || message.note != nil {
                     // Its read mark would cover earlier messages that are not printed yet.
                     try await receive(message, marksRead: false)
-                    if !message.isOwn { messagesLeft = left }
-                    printed.insert(message.id)
+                    continue
                 }
+                // A script that awaits an answer must not take the line for it.
+                if isJSON {
+                    try MessageJSON("earlier", message).print()
+                } else {
+                    Output.warning(try await ShownMessage(message, of: client).plainText)
+                }
+                try await ListenerUpdates.forget(message, of: client)
             }
         }
     }

@@ -66,10 +66,10 @@ final class BotPort: Sendable {
             try check(path[1])
             return try await methods.files.content(ofFile: path[2])
         case (.post, 2, "hooks"):
-            guard let conversation = secrets.conversation(ofHook: path[1]) else {
+            guard let hook = secrets.hook(path[1]) else {
                 throw stranger(.notFound, "there is no such hook: `roost bot secrets` prints the addresses")
             }
-            try await withBody(of: request) { try await hooks.take($0, for: conversation) }
+            try await withBody(of: request) { try await hooks.take($0, for: hook) }
             return BotPort.response(Data("ok".utf8), type: "text/plain")
         case (.get, 2, let first) where first.hasPrefix("bot"), (.post, 2, let first) where first.hasPrefix("bot"):
             try check(first)

@@ -24,7 +24,8 @@ struct BotRefusal: Error {
 
     private static func status(of failure: RoostClient.Failure) -> HTTPResponse.Status {
         switch failure {
-        case .invalid, .unknownMessage, .notYours, .tooLate: .badRequest
+        case RoostClient.tooManyTransfers: .tooManyRequests
+        case .transferFailed, .invalid, .unknownMessage, .notYours, .tooLate: .badRequest
         case .refused("UNKNOWN_USER", _), .refused("UNKNOWN_GROUP", _): .badRequest
         case .refused(let code, _) where code.hasPrefix("BAD_"): .badRequest
         case .outboxFull, .refused("RATE_LIMITED", _): .tooManyRequests

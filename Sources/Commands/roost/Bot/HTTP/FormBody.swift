@@ -66,10 +66,10 @@ enum FormBody {
         return parts
     }
 
-    /// The value in `; name=value` or `; name="value"`.
+    /// The value in `; name=value` or `; name="value"`. pyTelegramBotAPI has no quotes around a name with spaces.
     private static func parameter(_ name: String, in header: String) -> String? {
         let pattern: Regex<(Substring, Substring, Substring?, Substring?)> =
-            /;\s*([\w*]+)=(?:"((?:[^"\\]|\\.)*)"|([^;\s]*))/.matchingSemantics(.unicodeScalar)
+            /;\s*([\w*]+)=(?:"((?:[^"\\]|\\.)*)"|([^;]*[^;\s]|))/.matchingSemantics(.unicodeScalar)
         guard let match = header.matches(of: pattern).first(where: { $0.1.lowercased() == name }) else { return nil }
         return (match.2 ?? match.3).map { String($0).replacing(/\\(["\\])/) { $0.1 } }
     }

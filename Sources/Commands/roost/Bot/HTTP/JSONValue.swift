@@ -10,8 +10,15 @@ enum JSONValue: Equatable, Sendable {
     case list([JSONValue])
     case object([String: JSONValue])
 
-    /// `nil` if the bytes are no JSON.
+    /// Each value takes far more memory than its bytes.
+    private static let valuesMax: Int = 100_000
+
+    /// `nil` if the bytes are no JSON, or may have too many values.
     init?(parsing data: Data) {
+        let marks: Int = data.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> Int in
+            ",[{".utf8.reduce(0) { $0 + bytes.occurrences(of: $1) }
+        }
+        guard marks <= JSONValue.valuesMax else { return nil }
         do {
             self = try JSONDecoder().decode(JSONValue.self, from: data)
         } catch {
@@ -34,9 +41,9 @@ enum JSONValue: Equatable, Sendable {
     /// Some clients send numbers as strings.
     var integer: Int64? { if case .integer(let number) = self { number } else { text.flatMap { Int64($0) } } }
 
-    func encoded(_ layout: JSONEncoder.OutputFormatting = []) throws -> Data {
+    func encoded() throws -> Data {
         let encoder: JSONEncoder = JSONEncoder()
-        encoder.outputFormatting = layout.union([.sortedKeys, .withoutEscapingSlashes])
+        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         return try encoder.encode(self)
     }
 }
@@ -77,5 +84,16 @@ extension JSONValue: Codable {
         case .list(let list): try container.encode(list)
         case .object(let fields): try container.encode(fields)
         }
+    }
+}
+
+extension UnsafeRawBufferPointer {
+    /// This module is not optimized, so a loop over 50 MiB would take seconds.
+    fileprivate func occurrences(of byte: UInt8) -> Int {
+        var (found, offset): (Int, Int) = (0, 0)
+        while offset < count, let start = baseAddress, let next = memchr(start + offset, Int32(byte), count - offset) {
+            (found, offset) = (found + 1, start.distance(to: next) + 1)
+        }
+        return found
     }
 }

@@ -19,8 +19,7 @@ struct Alert {
         }
         if let json = JSONValue(parsing: body), json.fields != nil {
             files = try Alert.files(in: json)
-            let whole: () throws -> String = { String(decoding: try json.encoded(.prettyPrinted), as: UTF8.self) }
-            text = try Alert.text(of: json) ?? (files.isEmpty ? whole() : "")
+            text = try Alert.text(of: json) ?? (files.isEmpty ? BotOptions.unicode(body, "the body") : "")
         } else {
             files = []
             text = try BotOptions.unicode(body, "the body").trimmingCharacters(in: .newlines)

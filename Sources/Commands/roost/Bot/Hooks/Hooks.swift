@@ -3,10 +3,12 @@ import RoostClient
 
 /// Puts alerts into the spool, as `roost send` does. They are safe there without a node, with their files.
 struct Hooks: Sendable {
+    let chats: BotChats
     let spool: Spool
     let files: BotFiles
 
-    func take(_ body: Data, for conversation: String) async throws {
+    func take(_ body: Data, for hook: BotSecrets.Hook) async throws {
+        if let number = hook.chat { _ = try await chats.conversation("\(number)") }
         let alert: Alert = try Alert(body)
         var (text, attached): (String, [FormBody.Part]) = (alert.text, alert.files)
         do {
@@ -18,7 +20,7 @@ struct Hooks: Sendable {
         }
         try await files.withCopies(of: attached) { (urls: [URL]) in
             let batch: Batch = try Batch(
-                to: conversation, text: text.isEmpty ? nil : text, files: urls.map(\.path), removesMetadata: false)
+                to: hook.conversation, text: text.isEmpty ? nil : text, files: urls.map(\.path), removesMetadata: false)
             try spool.add(batch, files: urls.map { Array($0.path.utf8) }, isForPerson: true).lock.release()
         }
     }

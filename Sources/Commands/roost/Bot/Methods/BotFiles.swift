@@ -79,6 +79,9 @@ actor BotFiles {
 
     /// The file of a message, as if a request had brought it.
     func load(_ id: String) async throws -> FormBody.Part {
+        guard try await self.file(id).file.size <= 50 << 20 else {
+            throw BotRefusal.bad("the photo has more than 50 MiB")
+        }
         let (file, handle): (RoostClient.File, FileHandle) = try await download(id)
         defer { handle.closeFile() }
         return FormBody.Part(name: "file", fileName: file.name, content: try handle.readToEnd() ?? Data())

@@ -41,9 +41,8 @@ actor BotGroups {
         // The nodes would refuse the last words of a bot that has left.
         try await BotRecords.waitUntilSent(in: group, on: client)
         let others: [RoostClient.Group.Member] = try await client.group(group).members.filter { $0.user != chats.user }
-        if !others.contains(where: \.isAdmin), let heir = others.first {
-            try await client.setAdmin(heir.user, in: group)
-        }
+        guard let heir = others.first else { return try await client.dissolve(group) }
+        if !others.contains(where: \.isAdmin) { try await client.setAdmin(heir.user, in: group) }
         try await client.leave(group)
     }
 

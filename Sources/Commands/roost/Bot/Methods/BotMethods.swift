@@ -17,7 +17,7 @@ struct BotMethods: Sendable {
     private static let target: [String] = ["chat_id", "message_id"]
 
     private static let table: [String: Method] = [
-        "getMe": ([], { methods, _ in try await methods.chats.person(methods.chats.user) }),
+        "getMe": ([], { methods, _ in try await methods.getMe() }),
         "getUpdates": (["offset", "limit", "timeout", "allowed_updates"], { try await $0.polling.updates($1) }),
         "getWebhookInfo": ([], { _, _ in BotMethods.noWebhook }),
         "deleteWebhook": (["drop_pending_updates"], { try await $0.deleteWebhook($1) }),
@@ -66,6 +66,19 @@ struct BotMethods: Sendable {
         }
         try options.check(against: method.options)
         return try await method.run(self, options)
+    }
+
+    /// pyTelegramBotAPI insists on these fields.
+    private func getMe() async throws -> JSONValue {
+        let lacking: [String] = [
+            "allows_users_to_create_topics", "can_connect_to_business", "can_manage_bots", "has_main_web_app",
+            "has_topic_sidebar", "has_topics_enabled", "needs_inline_query_location", "supports_guest_queries",
+            "supports_inline_queries", "supports_join_request_queries",
+        ]
+        var fields: [String: JSONValue] = try await chats.person(chats.user).fields ?? [:]
+        for name in lacking { fields[name] = .flag(false) }
+        for name in ["can_join_groups", "can_read_all_group_messages"] { fields[name] = .flag(true) }
+        return .object(fields)
     }
 
     private func deleteWebhook(_ options: BotOptions) async throws -> JSONValue {

@@ -15,6 +15,7 @@ actor BotPolling {
     func updates(_ options: BotOptions) async throws -> JSONValue {
         let client: RoostClient = wording.chats.client
         var offset: Int64 = try options.integer("offset") ?? 0
+        guard offset < 1 << 52 else { throw BotRefusal.bad("offset must be the last update_id plus 1") }
         let limit: Int = Int(min(max(try options.integer("limit") ?? 100, 1), 100))
         let seconds: Int64 = min(max(try options.integer("timeout") ?? 0, 0), BotPolling.secondsMax)
         let end: ContinuousClock.Instant = .now + .seconds(seconds)
@@ -25,8 +26,10 @@ actor BotPolling {
         let allowed: [String] = try await allowedUpdates(given)
         while calls == call {
             let updates: [Update] = try await BotUpdates.exchange(offset: offset, limit: limit, of: client) {
+                // Libraries make the list by themselves, and do not know Roost's events.
                 let field: String = BotWording.field(of: $0)
-                return allowed.isEmpty ? field != "message_reaction" : allowed.contains(field)
+                return field == "roost_event"
+                    || (allowed.isEmpty ? field != "message_reaction" : allowed.contains(field))
             }
             if !updates.isEmpty || .now >= end {
                 var list: [JSONValue] = []

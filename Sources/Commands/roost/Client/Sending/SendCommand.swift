@@ -119,7 +119,7 @@ struct SendCommand: AsyncParsableCommand {
     ) throws -> (entry: SpoolEntry, lock: FileLock) {
         do {
             return try Spool(in: directory.url).add(batch, files: files, isForPerson: recipient.hasPrefix("@"))
-        } catch let error where error is TransferFailure || error is ChatFailure {
+        } catch let error where error is TransferFailure || error is ChatFailure || error is Spool.Full {
             throw ChatFailure("\(error): nothing was sent")
         } catch {
             throw ChatFailure(
