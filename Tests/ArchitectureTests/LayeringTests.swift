@@ -65,7 +65,7 @@ import Testing
 
     @Test func `the folder of sources contains only the groups`() {
         let known = Set(Group.allCases.map(\.rawValue))
-            .union(["Server", "Web", "Docs", "README.md"].map { "Sources/\($0)" })
+            .union(["Server", "Web", "Docs", "Samples", "README.md"].map { "Sources/\($0)" })
         for folder in ["Sources", "Sources/Server"] {
             for entry in Repository.entries(folder) { #expect(known.contains("\(folder)/\(entry)")) }
         }

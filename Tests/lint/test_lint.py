@@ -17,8 +17,8 @@ EXEMPT = [line for line in (HERE / "exempt.txt").read_text().splitlines() if lin
 EXEMPT_COUNT = 161
 GENERATED_FOLDERS = [".git", ".build*", ".run", "__pycache__"]
 SUFFIXES = {
-    **dict.fromkeys([".js", ".mjs", ".cjs", ".ts"], "JavaScript"), ".py": "Python", ".pyi": "Python", ".swift": "Swift",
-    ".sh": "Shell"}
+    **dict.fromkeys([".js", ".mjs", ".cjs", ".ts", ".mts"], "JavaScript"), ".py": "Python", ".pyi": "Python",
+    ".swift": "Swift", ".sh": "Shell"}
 
 
 def language(path):

@@ -8,7 +8,7 @@ import { holds, same, test } from "./suite.js";
 /** A module loads only from its own folder and from those before it. The last two are the pages. */
 const folders = [
     "encryption", "languages", "typing", "api", "history", "account", "protocol", "device", "files", "session",
-    "recovery", "calls", "wording", "worker", "elements", "screens", "dashboard",
+    "recovery", "library", "node", "calls", "wording", "worker", "elements", "screens", "dashboard",
 ];
 
 /** Statements and calls. A type in a comment loads nothing. */
@@ -46,7 +46,8 @@ function breachesOf(path, text) {
 }
 
 const worker = { path: "/worker.js", bytes: readFileSync(`${root}/worker.js`) };
-const modules = [...sourceFiles(), ...sourceFiles("/dashboard"), worker].filter(({ path }) => path.endsWith(".js"));
+const modules = [...["", "/dashboard", "/node"].flatMap((folder) => sourceFiles(folder)), worker]
+    .filter(({ path }) => path.endsWith(".js"));
 
 test("the search for import cycles follows every form of import, but no type", () => {
     const texts = Object.entries({

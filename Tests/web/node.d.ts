@@ -1,4 +1,5 @@
 // The modules of Node that the tests use. They are few, so no package has to describe them.
+declare module "node:assert/strict";
 declare module "node:buffer";
 declare module "node:child_process";
 declare module "node:crypto";

@@ -51,6 +51,8 @@ export async function serve(node, port) {
             response.writeHead(200, {
                 "Content-Type": types[extname(path)] ?? "application/octet-stream", "Content-Security-Policy": policy,
                 "X-Content-Type-Options": "nosniff", "Referrer-Policy": "no-referrer", "Cache-Control": "no-store",
+                // For an app on another origin, which imports /library/roost.js.
+                "Access-Control-Allow-Origin": "*",
             }).end(path === "/worker.js" ? content + release() : content);
         } catch {
             response.writeHead(404).end();

@@ -5,13 +5,13 @@ import { fileURLToPath } from "node:url";
 export const root = fileURLToPath(new URL("../../Sources/Web", import.meta.url));
 
 /**
- * The files of the browser client except the service worker and the dashboard, with their paths on a node.
+ * The files of the browser client except the service worker, the dashboard and Node's part, with their paths on a node.
  *
  * @returns {{ path: string, bytes: any }[]}
  */
 export const sourceFiles = (folder = "") => readdirSync(root + folder).flatMap((/** @type {string} */ name) => {
     const path = `${folder}/${name}`;
-    if (path === "/dashboard") return [];
+    if (["/dashboard", "/node"].includes(path)) return [];
     if (!name.includes(".")) return sourceFiles(path);
     if (name.endsWith(".ts") || ["/package.json", "/tsconfig.json", "/worker.js"].includes(path)) return [];
     return { path: path.replace("index.html", ""), bytes: readFileSync(root + path) };

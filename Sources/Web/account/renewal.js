@@ -30,13 +30,23 @@ export async function keepIfRenewable(account) {
  * @returns {Promise<Account | undefined>} Nothing if this browser must log in as a new device.
  */
 export async function renew(account, path, credentials) {
-    const { user, device, devicePass } = account;
-    const body = { ...credentials, device, devicePass };
     const database = await Database.open(account);
     const own = (await database.load().finally(() => database.close())).get("own");
-    if (!own) return undefined;
+    return own ? renewWith(own, new Api(), account, path, credentials) : undefined;
+}
+
+/**
+ * @param {import("../encryption/device.js").OwnDevice} own
+ * @param {Api} api
+ * @param {Account} account
+ * @param {string} path
+ * @param {object} credentials
+ * @returns {Promise<Account | undefined>} Nothing if the account no longer has the device.
+ */
+export async function renewWith(own, api, { user, device, devicePass }, path, credentials) {
+    const body = { ...credentials, device, devicePass };
     /** @param {string} [signature] */
-    const logIn = (signature) => new Api().post(path, { ...body, signature }).catch((error) => {
+    const logIn = (signature) => api.post(path, { ...body, signature }).catch((error) => {
         if (error instanceof Refusal && error.code === "UNKNOWN_DEVICE") return error.answer;
         throw error;
     });

@@ -5,6 +5,9 @@ import { Refused } from "./refused.js";
 export const { subtle } = crypto;
 if (!subtle) throw new Error("Browsers encrypt only on pages from HTTPS or localhost: open this page by HTTPS.");
 
+/** Node cannot store a key that it cannot read, so the package's entry for Node changes this. */
+export const privateKeys = { areExtractable: false };
+
 // The prefixes of a private key in PKCS #8. WebCrypto does not import one in another way.
 const x25519Prefix = Uint8Array.of(48, 46, 2, 1, 0, 48, 5, 6, 3, 43, 101, 110, 4, 34, 4, 32);
 const ed25519Prefix = Uint8Array.of(48, 46, 2, 1, 0, 48, 5, 6, 3, 43, 101, 112, 4, 34, 4, 32);
@@ -90,7 +93,7 @@ export async function unseal(key, sealed, aad, nonce = zeroNonce) {
 export function agreementKey(secret) {
     const encoded = join(x25519Prefix, secret);
     encoded[x25519Prefix.length] |= 1;
-    return subtle.importKey("pkcs8", encoded, "X25519", false, ["deriveBits"]);
+    return subtle.importKey("pkcs8", encoded, "X25519", privateKeys.areExtractable, ["deriveBits"]);
 }
 
 /**
@@ -137,7 +140,7 @@ export function signingSecret(random) {
  * @param {Uint8Array} secret
  */
 export const signingKey = (secret) =>
-    subtle.importKey("pkcs8", join(ed25519Prefix, secret), "Ed25519", false, ["sign"]);
+    subtle.importKey("pkcs8", join(ed25519Prefix, secret), "Ed25519", privateKeys.areExtractable, ["sign"]);
 
 /**
  * The public key of a private Ed25519 key.

@@ -28,6 +28,7 @@ import { extrasOf } from "../encryption/content.js";
  * @property {string} [album]
  * @property {import("./calls.js").CallLine} [call]
  * @property {string} [note]
+ * @property {string} [mark] An app's database stores only one draft with this mark.
  * @property {Blob} [source] The file itself, to upload it again when it has expired.
  */
 

@@ -3,7 +3,6 @@ import { Changes } from "./changes.js";
 import { openDatabase } from "./schema.js";
 import { collect, DatabaseClosed, result, Transactions } from "./transaction.js";
 import { addChore, below } from "./upkeep.js";
-import { goneKey } from "./witness.js";
 
 // The browser's database: the records of the device with its keys, the conversations, and tasks for the leading tab.
 
@@ -178,14 +177,6 @@ export class Database {
             yield* page;
             last = page.at(-1)?.key ?? Infinity;
         }
-    }
-
-    /** The ids of the messages that were removed here, and whether that was for everyone. */
-    async goneIds() {
-        const range = IDBKeyRange.bound(goneKey(""), goneKey("~"));
-        const [keys, values] = await this.read("payloads", (payloads) =>
-            Promise.all([result(payloads.getAllKeys(range)), result(payloads.getAll(range))]));
-        return new Map(keys.map((key, i) => [`${key}`.slice(goneKey("").length), values[i] !== "here"]));
     }
 
     /** @param {string[]} kind */
@@ -363,8 +354,8 @@ export class Database {
         await this.write("known", (known) => known.put(value, name));
     }
 
-    /** @param {import("./store.js").Task} task */
-    async addTask(task) {
+    /** @param {import("./store.js").Task} task @param {import("./body.js").Draft} [_] For an app's database. */
+    async addTask(task, _) {
         await this.write("tasks", (tasks) => {
             tasks.add(task);
             // No freeze can hold up or interrupt it now. A frozen tab may never run again, and the text would be lost.

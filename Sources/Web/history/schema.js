@@ -3,7 +3,7 @@ import { ticks } from "./ticks.js";
 import { result } from "./transaction.js";
 
 /** The steps from each version of the database to the next. */
-const steps = [create, encrypt, endEarlyChanges];
+export const steps = [create, encrypt, endEarlyChanges];
 
 /** @param {string} name @param {number} [version] */
 export function openDatabase(name, version = steps.length) {

@@ -69,8 +69,8 @@ const newChat = (name) => ({ name, last: null, unread: 0, lifetimeS: 0, stored: 
 
 /** The entries and conversations during one transaction. It keeps them in step, and collects what has changed. */
 export class Store {
-    /** @type {Map<number, Entry>} */
-    #changed = new Map();
+    /** @readonly @type {Map<number, Entry>} Also those that were removed afterwards. */
+    changed = new Map();
     /** @type {Map<string, Chat>} */
     #chats = new Map();
     /** @type {Message[]} */
@@ -120,7 +120,7 @@ export class Store {
     async append(entry) {
         const key = Number(await result(this.#entries.add(entry)));
         const whole = { ...entry, key };
-        this.#changed.set(key, whole);
+        this.changed.set(key, whole);
         if (key % indexPause === 0) this.addChore(["index", "texts"]);
         const chat = await this.chat(entry.chat);
         if (!chat.last || chat.last.key < key) chat.last = whole;
@@ -132,7 +132,7 @@ export class Store {
     /** @param {Entry} entry */
     async put(entry) {
         await result(this.#entries.put(entry));
-        this.#changed.set(entry.key, entry);
+        this.changed.set(entry.key, entry);
         const chat = await this.chat(entry.chat);
         if (chat.last?.key === entry.key) chat.last = entry;
     }
@@ -260,9 +260,9 @@ export class Store {
         for (const chat of this.#chats.values()) chat.isMentioned &&= chat.unread > 0;
         for (const chat of this.#chats.values()) await result(this.#chatStore.put(chat));
         const gone = this.removals.end();
-        const entries = [...this.#changed.values()].filter(({ key }) => !gone.has(key));
+        const entries = [...this.changed.values()].filter(({ key }) => !gone.has(key));
         for (const { file } of entries) if (file) this.addChore(["file", file.id]);
-        if (await voidSheets(this.#payloads, [...this.#changed.keys(), ...gone])) this.addChore(["index", "texts"]);
+        if (await voidSheets(this.#payloads, [...this.changed.keys(), ...gone])) this.addChore(["index", "texts"]);
         return {
             entries, gone: [...gone], chats: [...this.#chats.values()], hasTasks: this.#hasTasks,
             hasChores: this.#hasChores, signals: this.#signals,

@@ -6,6 +6,7 @@ import { copyOf, hasCopy } from "../files/copies.js";
 import { keptIds } from "../files/file-cache.js";
 import { patiently } from "../files/patience.js";
 import { deleteFile, isPassing, uploadPlain, uploadStored } from "../files/upload.js";
+import { goneIds } from "../history/gone-ids.js";
 import { sheetKey, spansOf } from "../history/sheets.js";
 import { result } from "../history/transaction.js";
 import { savedOf } from "../history/transfer.js";
@@ -136,7 +137,7 @@ export class Writer {
         const sheet = await this.#database.read("payloads", (payloads) => result(payloads.get(deletionsKey)));
         if (this.#isSaved(sheet) && sheet.lines === lines.join()) return sheet.names;
         await this.#database.write("payloads", (payloads) => payloads.put({}, deletionsKey));
-        const gone = await this.#database.goneIds();
+        const gone = await goneIds(this.#database);
         for (const id of lines) gone.set(id, true);
         // A message that is here again must not be lost at the next recovery.
         await this.#database.read("entries", (entries) => Promise.all([...gone.keys()].map(async (id) => {

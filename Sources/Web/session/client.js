@@ -33,17 +33,21 @@ import { joinTabs } from "./tabs.js";
  * @param {Api} [options.api]
  * @param {boolean} [options.takesOver] Makes a new connection at once, even if a tab has one.
  * @param {typeof import("../history/destroyed.js")} [options.destroyed] A service worker cannot load it later.
+ * @param {Database} [options.database] An app has its own, with its own `account`, and its own `name` for its tabs.
+ * @param {typeof loadAccount} [options.account]
+ * @param {string} [options.name]
+ * @param {LockManager} [options.locks]
  */
 export async function openClient(options) {
-    const { user, device, token, node, tell, socket, api = new Api(token), takesOver } = options;
-    const database = await Database.open(options);
+    const { user, device, token, node, tell, socket, api = new Api(token) } = options;
+    const database = options.database ?? await Database.open(options);
     /** @type {import("../device/trust.js").Trust | undefined} */
     let told;
     /** Events wait until the caller has the client. */
     let early = /** @type {Event[] | undefined} */ ([]);
     const tabs = joinTabs({
         name: `roost ${user}`,
-        takesOver,
+        ...options,
         tell(event) {
             if (event.type === "trust") told = event.trust;
             if (early) early.push(event);
@@ -51,7 +55,7 @@ export async function openClient(options) {
         },
         async lead(share, term) {
             // A tab can sleep through a logout. It would then replace the keys of the next login with its own.
-            const current = await loadAccount();
+            const current = await (options.account ?? loadAccount)();
             if (current?.user === user && current.token !== token) {
                 throw new Error("its login has ended");
             }
@@ -113,7 +117,7 @@ export async function openClient(options) {
                 throw new Refusal("NOT_AN_ADMIN", "only admins can write in this group");
             }
             if (body.file && source) await (await import("../files/copies.js")).keepSource(database, body.file, source);
-            await database.addTask({ to, content });
+            await database.addTask({ to, content }, draft);
             tabs.send({ tasks: true, hurry: true });
         },
         /** @param {string} to @param {import("../encryption/content.js").Content} content A signal of a call. */

@@ -1,5 +1,6 @@
 import { write } from "../device/drafts.js";
 import { fromBase64 } from "../encryption/bytes.js";
+import { goneIds } from "../history/gone-ids.js";
 
 // Messages of a lost time that only another device of this account has got. Their author's device may be gone, and
 // then sends nothing again.
@@ -39,13 +40,13 @@ export async function tellReceived(state, database, fromMs, toMs) {
  * Gives the general notice if this device lacks one of them. The backlog, which may have the copies, must be open.
  *
  * @param {State} state
- * @param {Pick<Database, "entry" | "goneIds">} database
+ * @param {Pick<Database, "entry" | "read">} database
  */
 export async function compareReceived(state, database) {
     const { receivedElsewhere, receivedChanges = [], lostMs = [] } = state.self;
     // What this step has opened is not saved yet.
     if (!receivedElsewhere || state.held.size > 0 || state.updates.some(({ type }) => type === "message")) return;
-    const known = new Set([...(await database.goneIds()).keys(), ...receivedChanges.map(({ id }) => id)]);
+    const known = new Set([...(await goneIds(database)).keys(), ...receivedChanges.map(({ id }) => id)]);
     const found = await Promise.all(receivedElsewhere.map((id) => known.has(id) || database.entry(id)));
     const notice = found.every(Boolean) ? {} : { isRestoreNew: true, lostSinceMs: lostMs[0] };
     state.changeSelf({ ...notice, receivedElsewhere: undefined });

@@ -28,8 +28,9 @@ import { t } from "../languages/text.js";
  *     lead.
  * @param {(event: any) => void} options.tell
  * @param {boolean} [options.takesOver] Does not wait for the leader, which may be frozen.
+ * @param {LockManager} [options.locks]
  */
-export function joinTabs({ name, lead, tell, takesOver = false }) {
+export function joinTabs({ name, lead, tell, takesOver = false, locks = navigator.locks }) {
     const channel = new BroadcastChannel(name);
     /** @type {Leader | null} */
     let leader = null;
@@ -96,7 +97,7 @@ export function joinTabs({ name, lead, tell, takesOver = false }) {
                 return served;
             };
             // The request fails when its wait is ended, and when the lock is stolen.
-            await navigator.locks.request(name, steal ? { steal } : { signal: own.signal }, begin).catch((error) => {
+            await locks.request(name, steal ? { steal } : { signal: own.signal }, begin).catch((error) => {
                 if (!own.signal.aborted && error?.name !== "AbortError") throw error;
             });
             own.abort();

@@ -1,30 +1,13 @@
 import { loadAccount } from "../account/account.js";
 import { Api } from "../api/api.js";
-import * as preview from "../device/preview.js";
-import * as recovery from "../device/recovery.js";
-import * as safetyNumber from "../encryption/safety-number.js";
-import * as files from "../files/requests.js";
 import * as destroyed from "../history/destroyed.js";
-import * as claims from "../session/claims.js";
 import { openClient } from "../session/client.js";
-import { provide } from "../session/late.js";
-import * as fileTasks from "../session/file-tasks.js";
-import * as groupRepair from "../session/group-repair.js";
-import * as linking from "../session/linking.js";
-import * as newMembers from "../session/new-members.js";
-import * as restores from "../session/restores.js";
+import "../session/early.js";
 import { Names } from "../wording/names.js";
 
 /** Browsers end a service worker after about 30 seconds. */
 const waitMaxMs = 20_000;
 const shownMax = 5;
-
-provide({
-    "./claims.js": claims, "./file-tasks.js": fileTasks, "./group-repair.js": groupRepair,
-    "../device/preview.js": preview,
-    "./linking.js": linking, "./new-members.js": newMembers, "./restores.js": restores,
-    "../device/recovery.js": recovery, "../encryption/safety-number.js": safetyNumber, "../files/requests.js": files,
-});
 
 /**
  * Fetches, decrypts and stores the waiting messages after a push, and returns those that were read on no device. The

@@ -6,6 +6,7 @@ import { answerFileRequest, askForFile, tellOfMiss } from "../../../Sources/Web/
 import { Database } from "../../../Sources/Web/history/database.js";
 import { DatabaseClosed } from "../../../Sources/Web/history/transaction.js";
 import { readFormerHistory, writeFormerHistory } from "../../../Sources/Web/history/former-history.js";
+import { goneIds } from "../../../Sources/Web/history/gone-ids.js";
 import { openDatabase } from "../../../Sources/Web/history/schema.js";
 import { search } from "../../../Sources/Web/history/search.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
@@ -113,7 +114,7 @@ if (typeof document !== "undefined") {
         });
         const turn = received(99, { type: "second turn", startMs: 0, restoredAtMs: 0n, messages: [] });
         await store(Object.entries(sample.payloads));
-        same([...(await database.goneIds()).values()], [false]);
+        same([...(await goneIds(database)).values()], [false]);
         await save(database, [turn, received(1), own(2, {})]);
         const [entry] = await database.entries("jonas");
         await database.change(async ({ store }) => void await store.put({ ...entry, ...sample.entry }));

@@ -7,6 +7,7 @@ import { readContent } from "../../../Sources/Web/encryption/content.js";
 import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
+import { goneKey } from "../../../Sources/Web/history/witness.js";
 import { tellReceived } from "../../../Sources/Web/session/received-elsewhere.js";
 import { followRestore, markOrphans } from "../../../Sources/Web/session/restores.js";
 import { same, test } from "../suite.js";
@@ -96,8 +97,8 @@ test("restores: the notice appears when only another own device has got a messag
         const state = await newState();
         state.changeSelf({ lostMs: [1000, 2000], receivedElsewhere: [id] });
         if (place === "change") state.changeSelf({ receivedChanges: [{ id, atMs: 3000 }] });
-        const goneIds = async () => new Map(place === "gone" ? [[id, true]] : []);
-        await markOrphans(state, { ...history([]), entry: async () => place === "entry", goneIds }, []);
+        const read = async () => /** @type {any} */ (place === "gone" ? [[goneKey(id)], [true]] : [[], []]);
+        await markOrphans(state, { ...history([]), entry: async () => place === "entry", read }, []);
         notices.push([!!state.self.isRestoreNew, !!state.self.receivedElsewhere]);
     }
     same(notices, [[false, false], [false, false], [false, false], [true, false]]);

@@ -1,0 +1,127 @@
+import { Database } from "../history/database.js";
+import { result } from "../history/transaction.js";
+import { below } from "../history/upkeep.js";
+
+/** @typedef {import("../history/store.js").Task} Task */
+/** @typedef {import("../history/changes.js").Changes} Changes */
+/** @typedef {import("../history/store.js").Changed & { announced?: number[] }} Changed With the keys of what is new. */
+/**
+ * @typedef {import("../history/entry.js").Entry & { announcedAs?: string, mark?: string }} Entry
+ *     `announcedAs` is the type with which the app has heard of it. `mark` is that of its draft.
+ */
+
+const dayMs = 24 * 3600_000;
+/** @param {string} mark One that the app has chosen begins with `key`. Others serve one call. */
+const endOf = (mark) => Date.now() + (mark.startsWith("key ") ? 30 : 1) * dayMs;
+
+/**
+ * The history, and what an app needs in the same transactions. In `payloads`, `["inbox", key]` names an entry that the
+ * app has not handled yet, and `["mark", mark]` the entry that came of a draft.
+ */
+export class AppDatabase extends Database {
+    /** @type {Map<number, string>} Of the tasks that the leader has read. */
+    #marks = new Map();
+
+    /** @param {Task} task @param {import("../history/body.js").Draft} [draft] */
+    async addTask(task, draft) {
+        const mark = draft?.mark;
+        if (!mark) return super.addTask(task);
+        return this.write(["payloads", "tasks"], async (payloads) => {
+            if (await result(payloads.count(["mark", mark]))) return;
+            payloads.put({ endsAtMs: endOf(mark) }, ["mark", mark]);
+            payloads.transaction.objectStore("tasks").add({ ...task, mark });
+        }, { durability: "strict" });
+    }
+
+    /** @param {number} after @returns {Promise<Map<number, Task>>} */
+    async tasks(after) {
+        /** @type {Map<number, Task & { mark?: string }>} */
+        const tasks = await super.tasks(after);
+        for (const [key, { mark }] of tasks) if (mark) this.#marks.set(key, mark);
+        return tasks;
+    }
+
+    /** @type {Database["save"]} A task is `done` behind the message that it has written. */
+    save(records, updates) {
+        let id = 0;
+        return super.save(records, updates.flatMap((update) => {
+            if (update.type === "message") id = update.message.id ?? id;
+            const mark = update.type === "done" && this.#marks.get(update.key);
+            if (!mark) return [update];
+            this.#marks.delete(update.key);
+            /** @type {Partial<Entry>} */
+            const fields = { mark };
+            return [update, { type: "progress", id, fields }];
+        }));
+    }
+
+    /** @param {Parameters<Database["change"]>} values @returns {Promise<Changed>} */
+    async change(...[act, durability]) {
+        /** @type {number[]} */
+        let announced = [];
+        const changed = await super.change(async (changes, transaction) => {
+            await act(changes, transaction);
+            announced = await this.#announce(changes, transaction);
+        }, durability);
+        return { ...changed, announced };
+    }
+
+    /** The store outlasts a login, and the client closes it. */
+    close() {}
+
+    /** @param {string} name @returns {Promise<import("../history/store.js").Chat | undefined>} */
+    chat(name) {
+        return this.read("chats", (chats) => result(chats.get(name)));
+    }
+
+    /** @param {number} key @returns {Promise<Entry | undefined>} */
+    entryAt(key) {
+        return this.read("entries", (entries) => result(entries.get(key)));
+    }
+
+    /** @param {string} mark @returns {Promise<{ key?: number } | undefined>} `key` comes when the entry does. */
+    marked(mark) {
+        return this.read("payloads", (payloads) => result(payloads.get(["mark", mark])));
+    }
+
+    /** @returns {Promise<number | undefined>} */
+    firstInInbox() {
+        return this.read("payloads", (payloads) => result(payloads.get(below("inbox"))));
+    }
+
+    /** @param {number} key @returns {Promise<unknown>} */
+    takeFromInbox(key) {
+        return this.write("payloads", (payloads) => payloads.delete(["inbox", key]), { durability: "strict" });
+    }
+
+    /** @returns {Promise<number>} Without what the device sends by itself. */
+    unsentCount() {
+        return this.write(["tasks", "records"], async (tasks) => {
+            const records = tasks.transaction.objectStore("records");
+            const drafts = await result(records.getAll(IDBKeyRange.bound("draft ", "draft!")));
+            return (await result(tasks.getAll())).filter(({ to }) => to).length + drafts.filter(({ seed }) => seed).length;
+        }, { durability: "relaxed" });
+    }
+
+    /** @param {Changes} changes @param {IDBTransaction} transaction @returns {Promise<number[]>} */
+    async #announce({ store }, transaction) {
+        const [entries, payloads] = ["entries", "payloads"].map((name) => transaction.objectStore(name));
+        const announced = [];
+        for (const key of store.removals.ended.keys()) payloads.delete(["inbox", key]);
+        for (const { mark, ...entry } of /** @type {Entry[]} */ ([...store.changed.values()])) {
+            const { key, type, author, event, announcedAs } = entry;
+            if (mark) payloads.put({ key, endsAtMs: endOf(mark) }, ["mark", mark]);
+            // A repair can turn a placeholder into a text.
+            const isNew = !announcedAs || (announcedAs !== type && type !== "gone");
+            if (!(isNew || mark) || !await result(entries.count(key))) continue;
+            await store.put(/** @type {Entry} */ ({ ...entry, announcedAs: type }));
+            if (!isNew) continue;
+            announced.push(key);
+            const isMessage = type === "text" || type === "lost" || event?.event === "lost";
+            if (isMessage && author !== this.user) payloads.put(key, ["inbox", key]);
+        }
+        // They are for a page, which keeps copies of files.
+        if (announced.length > 0) payloads.delete(below("chore", "file"));
+        return announced;
+    }
+}

@@ -1,0 +1,66 @@
+"""Sources/Samples/shop: a page of another origin imports the package from a node, and logs in by the shop's token."""
+
+import secrets
+import subprocess
+
+import pytest
+from harness.build import ROOT
+
+pytestmark = pytest.mark.needs("nodejs", "chromium", "chromium-headless-shell")
+
+SHOP = ROOT / "Sources/Samples/shop"
+# Returns whether each private key can be read.
+KEYS = """async () => {
+    const request = indexedDB.open("roost app: shop C-1041");
+    await new Promise((resolve) => request.onsuccess = resolve);
+    const own = request.result.transaction("records").objectStore("records").get("own");
+    await new Promise((resolve) => own.onsuccess = resolve);
+    request.result.close();
+    return [own.result.signingKey.extractable, own.result.agreementKey.extractable];
+}"""
+
+
+def write(tab, text):
+    tab.see("input").fill(text)
+    tab.see("button", "Send").click()
+    tab.see("li", f"You: {text}")
+
+
+def test_the_shop_is_short():
+    assert sum(len(path.read_text().splitlines()) for path in SHOP.iterdir()) < 150
+
+
+def test_buyer_and_seller_talk_about_an_order(world_of, start_cluster, port, tmp_path):
+    key, shop = tmp_path / "app.key", f"http://localhost:{port}"
+    key.touch(0o600)
+    key.write_text(f"{secrets.token_hex(32)}\n")
+    world = world_of(start_cluster(1, slots=8, options=[
+        "--app-login-issuer", "shop", "--app-login-keys", str(key), "--allowed-origins", shop, "--sign-up", "closed"]))
+    library = f"{world.urls[0]}library/roost.js"
+    server = world.spawn(["node", SHOP / "server.mjs", world.nodes[0].url, key, str(port), library], stdout=subprocess.PIPE)
+    assert server.stdout.readline().startswith("Open")
+
+    buyer = world.visit("buyer", url=f"{shop}/?as=buyer")
+    write(buyer, "are they <b>fresh</b>?")
+    buyer.see("[role=status]", "once Ben has opened the chat")
+    seller = world.visit("seller", url=f"{shop}/?as=seller")
+    seller.see("li", "Ada: are they <b>fresh</b>?")
+    write(seller, "laid today")
+    seller.see("li", "laid today (read)")
+    assert buyer.page.evaluate(KEYS) == [False, False]
+
+    # A reload and a second tab keep the device.
+    buyer.page.reload()
+    buyer.see("li", "Ben: laid today")
+    write(buyer.another(), "six, please")
+    buyer.see("li", "You: six, please")
+    seller.see("li", "Ada: six, please")
+
+    phone = world.visit("phone", url=f"{shop}/?as=buyer")
+    phone.see("#move").click()
+    write(phone, "make it twelve")
+    seller.see("li", "Ada: make it twelve")
+    seller.see("li", "[newIdentity]")
+    buyer.see("[role=status]", "has ended in this browser")
+    stored = b"".join(path.read_bytes() for path in world.nodes[0].folder.rglob("*") if path.is_file())
+    assert stored and b"laid today" not in stored

@@ -1,0 +1,66 @@
+// Runs the tests of the history on the package's store for Node, and those of that store: node store.js FOLDER
+
+import { rmSync } from "node:fs";
+import { behind, KeyRange, sortable } from "../../../Sources/Web/node/keys.js";
+import { openStore } from "../../../Sources/Web/node/store.js";
+import { readValue, writeValue } from "../../../Sources/Web/node/values.js";
+import { compareBytes } from "../../../Sources/Web/encryption/bytes.js";
+import { signingKey } from "../../../Sources/Web/encryption/primitives.js";
+import { Database } from "../../../Sources/Web/history/database.js";
+import { result } from "../../../Sources/Web/history/transaction.js";
+import { holds, runTests, same, test } from "../suite.js";
+
+/** @type {Map<string, IDBDatabase>} */
+const stores = new Map();
+const folderOf = (/** @type {string} */ user) => `${process.argv[2]}/${user}`;
+Object.assign(globalThis, { indexedDB: {}, IDBKeyRange: KeyRange });
+Database.open = async (options) => {
+    await stores.get(options.user)?.close();
+    const store = await openStore(folderOf(options.user));
+    stores.set(options.user, store);
+    return new Database(store, options);
+};
+Database.delete = async (user) => {
+    await stores.get(user)?.close();
+    rmSync(folderOf(user), { recursive: true, force: true });
+};
+
+test("keys sort as in IndexedDB", () => {
+    const keys = [
+        -Infinity, -2, -0.5, 0, 2 ** -20, 1, 1.5, 256, 2 ** 53, Infinity, "", "\0", "a", "a\0", "a b", "a!", "~", "\x7f",
+        "é", "😀", "\uffff", Uint8Array.of(), Uint8Array.of(0), Uint8Array.of(0, 255), Uint8Array.of(200), [], [1], [1, 2],
+        [1, "a"], [1, []], ["a"], ["a", 0], ["a", []], ["ab"], [[]],
+    ].map(sortable);
+    for (const [i, key] of keys.slice(1).entries()) holds(compareBytes(behind(keys[i]), key) < 0, `key ${i}`);
+    same(sortable(-0), sortable(0));
+});
+
+test("values come back as they were, and what cannot is refused", async () => {
+    const value = {
+        a: [1n << 63n, Infinity, undefined, null, ["bigint", "7"]], text: "\ud800", bytes: Uint8Array.of(1, 2, 3).subarray(1),
+        map: new Map([[7n, new Set(["x"])]]), ...JSON.parse('{"__proto__": {"b": 1}}'),
+    };
+    (await import("node:assert/strict")).deepEqual(readValue(writeValue(value)), value);
+    for (const other of [new Date(), new Blob([]), await signingKey(new Uint8Array(32).fill(1))]) {
+        same(await Promise.resolve(other).then(writeValue).catch(({ name }) => name), "DataCloneError");
+    }
+});
+
+test("a transaction that fails leaves nothing, and the next one runs", async () => {
+    const database = await Database.open({ user: "failing", device: "1" });
+    const failures = await Promise.allSettled([
+        database.write("known", async (known) => {
+            await result(known.put(1, "thrown"));
+            throw new Error("no");
+        }),
+        database.write("known", (known) => [known.add(1, "twice"), known.add(2, "twice")]),
+        database.know("kept", {}),
+    ]);
+    same(failures.map(({ status }) => status), ["rejected", "rejected", "fulfilled"]);
+    same([...(await database.known()).keys()], ["kept"]);
+});
+
+for (const name of ["claims", "database", "scenarios", "upkeep"]) await import(`../history/${name}.test.js`);
+const { passed, failed } = await runTests(console.log);
+console.log(`${passed} passed, ${failed} failed`);
+process.exitCode = failed > 0 ? 1 : 0;

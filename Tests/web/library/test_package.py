@@ -1,0 +1,98 @@
+"""The JavaScript package, as npm installs it into an empty folder outside the checkout."""
+
+import contextlib
+import pathlib
+import re
+import shutil
+import subprocess
+
+import pytest
+from checks.running import check
+from harness.build import ROOT
+from harness.waiting import PATIENCE, wait_for
+
+HERE = pathlib.Path(__file__).resolve().parent
+BOT = (ROOT / "Sources/Samples/node-bot/bot.mts").read_text()
+
+pytestmark = pytest.mark.parametrize("release", [
+    pytest.param(22, marks=pytest.mark.needs("conda:node22")),
+    pytest.param(24, marks=[pytest.mark.needs("conda:node24"), pytest.mark.long])])
+
+
+@pytest.fixture(scope="module")
+def packed(tmp_path_factory):
+    folder = tmp_path_factory.mktemp("packed")
+    check(ROOT / "cluster/package", "--output", folder, "npm")
+    return folder / "roost-client.tgz"
+
+
+@pytest.fixture
+def app(release, conda_programs, packed, tmp_path):
+    assert check("node", "--version").startswith(f"v{release}.")
+    folder = tmp_path / "app"
+    folder.mkdir()
+    check("npm", "install", "--offline", "--no-audit", "--prefix", folder, "--cache", tmp_path / "npm", packed)
+    return folder
+
+
+@contextlib.contextmanager
+def running(app):
+    with subprocess.Popen(["node", "bot.mts"], cwd=app) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+@pytest.mark.needs("node-typescript")
+def test_the_bot_is_short_and_typed(app):
+    assert len(BOT.splitlines()) <= 10
+    assert BOT in (ROOT / "Sources/Docs/Apps/JavaScript.md").read_text()
+    (app / "bot.mts").write_text(BOT)
+    (app / "wrong.mts").write_text(
+        f'{BOT}// @ts-expect-error\nbot.send("to whom?");\n'
+        '// @ts-expect-error\nawait import("roost-client/session/client.js");\n')
+    check("tsc", "--strict", "--noEmit", "--skipDefaultLibCheck", "--module", "node16", "--target", "es2022", "bot.mts",
+          "wrong.mts", cwd=app)
+
+
+def test_the_bot_answers_each_message_once_across_kills(app, start_cluster, person):
+    [node] = start_cluster(1, slots=8).nodes
+    (app / "bot.mts").write_text(BOT.replace("http://127.0.0.1:7400", node.url))
+    ada = person("ada", node)
+    ada.prints("* connected to")
+
+    def answers():
+        return re.findall(r"You said: (\w+)", ada.output.read_text())
+
+    with running(app):
+        wait_for("the bot's account", lambda: ada.enter("/to echo") or "talking to echo" in ada.output.read_text(), 0.3)
+        ada.enter("/group hens echo")
+        ada.prints("hens")
+        ada.enter("first")
+        ada.prints("You said: first")
+        second = subprocess.run(["node", "bot.mts"], cwd=app, capture_output=True, text=True, timeout=PATIENCE)
+        assert second.returncode == 1 and "another client has opened" in second.stderr, second.stderr
+    texts = [f"egg{number}" for number in range(60)]
+    for start in range(0, 60, 15):
+        ada.enter(*texts[start:start + 15])
+        count = len(answers())
+        with running(app):
+            wait_for("one more answer", lambda count=count: len(answers()) > count, pause=0.005)
+    # The bot starts without a node, and must try again.
+    node.kill()
+    with running(app):
+        node.start()
+        ada.enter("last")
+        ada.prints("You said: last")
+    assert answers() == ["first", *texts, "last"]
+
+
+def test_each_call(app, start_cluster):
+    [node] = start_cluster(1, slots=8).nodes
+    shutil.copy(HERE / "scenario.js", app / "scenario.mjs")
+    assert check("node", "--no-warnings", "scenario.mjs", node.url, cwd=app, timeout=3 * PATIENCE) == "done\n"
+
+
+def test_the_history_has_the_same_rules_on_sqlite(release, tmp_path):
+    check("node", HERE / "store.js", tmp_path)
