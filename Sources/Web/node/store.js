@@ -9,11 +9,11 @@ import { readValue, writeValue } from "./values.js";
 /** @typedef {import("./tables.js").Row} Row */
 
 /** @param {string} directory @returns {Promise<IDBDatabase>} */
-export async function openStore(directory) {
+export async function openStore(directory, version = steps.length) {
     const tables = new Tables(directory);
     const store = /** @type {IDBDatabase} */ (/** @type {unknown} */ (new Store(tables)));
     try {
-        const [from, version] = [tables.version, steps.length];
+        const from = tables.version;
         if (from > version) throw new Error(`a later release has written ${directory}: update this package`);
         if (from === version) return store;
         const transaction = store.transaction([], "readwrite", { durability: "strict" });
@@ -22,7 +22,7 @@ export async function openStore(directory) {
         /** @type {any} */ (transaction).request(() => {
             tables.version = version;
         });
-        for (const step of steps.slice(from)) await step(transaction);
+        for (const step of steps.slice(from, version)) await step(transaction);
         await done;
         return store;
     } catch (error) {

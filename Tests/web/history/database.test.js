@@ -1,4 +1,4 @@
-// Conversations in the browser's database. Node has none, so this runs only in browsers.
+// Conversations in the browser's database. In Node, library/store.js provides one.
 
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { states } from "../../../Sources/Web/encryption/report.js";
@@ -51,7 +51,7 @@ const texts = async (database) => (await database.entries("jonas")).map(({ text,
 /** @param {Database} database */
 const unread = async (database) => (await database.chats()).map(({ unread }) => unread);
 
-if (typeof document !== "undefined") {
+if (globalThis.indexedDB) {
     test("each use rejects alike after another tab has deleted the database", () => withDatabase(async (database) => {
         await Database.delete(account.user);
         const uses = [

@@ -1,5 +1,5 @@
-// Plays the files in Tests/Scenarios, which the Swift library must pass too. Node has no database, so this runs only in
-// browsers.
+// Plays the files in Tests/Scenarios, which the Swift library must pass too. In Node, library/store.js provides the
+// database.
 
 import { Refusal } from "../../../Sources/Web/api/api.js";
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
@@ -237,7 +237,7 @@ async function run(lines) {
     }
 }
 
-if (typeof document !== "undefined") {
+if (globalThis.indexedDB) {
     for (const name of ["marks", "lines", "lifetimes", "writers"]) {
         const text = await (await fetch(new URL(`../../Scenarios/${name}.txt`, import.meta.url))).text();
         for (const [title, ...lines] of text.trim().split("\n\n").map((block) => block.split("\n"))) {

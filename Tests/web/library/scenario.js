@@ -158,7 +158,8 @@ const ask = async (method, path, body, token = "") => (await fetch(`${node}/v1/$
 const { token } = await ask("POST", "sessions", { name: "ben", password });
 const unsigned = (await ask("POST", "groups", { name: "unsigned", members: ["ada"] }, token)).group;
 await tablet.send("who made this?", { to: unsigned });
-const notice = await until(() => tablet.notices().find(({ type }) => type === "membersUnconfirmed"));
+const notice = await until(() => tablet.notices().find((one) => "group" in one && one.group === unsigned));
+same(notice, { type: "membersUnconfirmed", group: unsigned, users: ["ada", "ben"] });
 await fails("unreachable", tablet.flush({ timeoutMs: 200 }));
 await tablet.trust(notice);
 await tablet.flush();

@@ -1,6 +1,6 @@
 // Runs the tests of the history on the package's store for Node, and those of that store: node store.js FOLDER
 
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { behind, KeyRange, sortable } from "../../../Sources/Web/node/keys.js";
 import { openStore } from "../../../Sources/Web/node/store.js";
 import { readValue, writeValue } from "../../../Sources/Web/node/values.js";
@@ -10,20 +10,45 @@ import { Database } from "../../../Sources/Web/history/database.js";
 import { result } from "../../../Sources/Web/history/transaction.js";
 import { holds, runTests, same, test } from "../suite.js";
 
-/** @type {Map<string, IDBDatabase>} */
-const stores = new Map();
-const folderOf = (/** @type {string} */ user) => `${process.argv[2]}/${user}`;
-Object.assign(globalThis, { indexedDB: {}, IDBKeyRange: KeyRange });
-Database.open = async (options) => {
-    await stores.get(options.user)?.close();
-    const store = await openStore(folderOf(options.user));
-    stores.set(options.user, store);
-    return new Database(store, options);
-};
-Database.delete = async (user) => {
-    await stores.get(user)?.close();
-    rmSync(folderOf(user), { recursive: true, force: true });
-};
+/** @type {Map<string, { store: IDBDatabase, version: number, connections: any[] }>} */
+const opened = new Map();
+const folderOf = (/** @type {string} */ name) => `${process.argv[2]}/${name}`;
+
+/** @param {string} name */
+async function close(name) {
+    for (const connection of opened.get(name)?.connections ?? []) connection.onversionchange?.();
+    await opened.get(name)?.store.close();
+    opened.delete(name);
+}
+
+/** @param {string} name @param {number} version As in a browser, connections share the store. */
+async function connect(name, version) {
+    if (opened.get(name)?.version !== version) await close(name);
+    const known = opened.get(name) ?? { store: await openStore(folderOf(name), version), version, connections: [] };
+    opened.set(name, known);
+    known.connections.push({ transaction: known.store.transaction.bind(known.store), close() {} });
+    return known.connections.at(-1);
+}
+
+/** @param {Promise<unknown>} work @returns {object} */
+function requestOf(work) {
+    /** @type {any} */
+    const request = {};
+    void work.then((result) => Object.assign(request, { result }).onsuccess());
+    return request;
+}
+
+Object.assign(globalThis, {
+    indexedDB: {
+        /** @param {string} name @param {number} version */
+        open: (name, version) => requestOf(connect(name, version)),
+        /** @param {string} name */
+        deleteDatabase: (name) =>
+            requestOf(close(name).then(() => rmSync(folderOf(name), { recursive: true, force: true }))),
+    },
+    IDBKeyRange: KeyRange,
+    fetch: async (/** @type {URL} */ url) => new Response(readFileSync(url)),
+});
 
 test("keys sort as in IndexedDB", () => {
     const keys = [

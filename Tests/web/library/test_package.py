@@ -1,6 +1,7 @@
 """The JavaScript package, as npm installs it into an empty folder outside the checkout."""
 
 import contextlib
+import gzip
 import pathlib
 import re
 import shutil
@@ -9,6 +10,8 @@ import subprocess
 import pytest
 from checks.running import check
 from harness.build import ROOT
+from harness.http_client import request
+from harness.nodes import register
 from harness.waiting import PATIENCE, wait_for
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -61,14 +64,15 @@ def test_the_bot_answers_each_message_once_across_kills(app, start_cluster, pers
     (app / "bot.mts").write_text(BOT.replace("http://127.0.0.1:7400", node.url))
     ada = person("ada", node)
     ada.prints("* connected to")
+    token = register(node, "onlooker")
 
     def answers():
         return re.findall(r"You said: (\w+)", ada.output.read_text())
 
     with running(app):
-        wait_for("the bot's account", lambda: ada.enter("/to echo") or "talking to echo" in ada.output.read_text(), 0.3)
+        wait_for("the bot's account", lambda: request("GET", f"{node.url}/v1/users/echo", token=token).status == 200)
         ada.enter("/group hens echo")
-        ada.prints("hens")
+        ada.prints("hens: ada (admin), echo")
         ada.enter("first")
         ada.prints("You said: first")
         second = subprocess.run(["node", "bot.mts"], cwd=app, capture_output=True, text=True, timeout=PATIENCE)
@@ -96,3 +100,9 @@ def test_each_call(app, start_cluster):
 
 def test_the_history_has_the_same_rules_on_sqlite(release, tmp_path):
     check("node", HERE / "store.js", tmp_path)
+
+
+def test_the_released_store_opens(release, port, tmp_path):
+    sample = ROOT / "Tests/released/records/node-store.sqlite.gz"
+    (tmp_path / "device.sqlite").write_bytes(gzip.decompress(sample.read_bytes()))
+    assert check("node", HERE / "released.js", tmp_path, f"http://127.0.0.1:{port}", timeout=PATIENCE).endswith("done\n")
