@@ -99,7 +99,8 @@ export class AppDatabase extends Database {
         return this.write(["tasks", "records"], async (tasks) => {
             const records = tasks.transaction.objectStore("records");
             const drafts = await result(records.getAll(IDBKeyRange.bound("draft ", "draft!")));
-            return (await result(tasks.getAll())).filter(({ to }) => to).length + drafts.filter(({ seed }) => seed).length;
+            const waiting = await result(tasks.getAll());
+            return waiting.filter(({ to }) => to).length + drafts.filter(({ seed }) => seed).length;
         }, { durability: "relaxed" });
     }
 

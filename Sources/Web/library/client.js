@@ -289,7 +289,7 @@ export class Client {
             const name = "group" in notice ? notice.group : "user" in notice && notice.user;
             if (!name || shown.get(notice) === undefined) throw new Failure("invalid", "nothing waits for this notice");
             if (!await client.agree(name, shown.get(notice))) {
-                throw new Failure("refused", "the keys or the members have changed again", { code: "CHANGED_MEANWHILE" });
+                throw new Failure("refused", "the keys or members have changed again", { code: "CHANGED_MEANWHILE" });
             }
         });
     }
@@ -323,7 +323,13 @@ export class Client {
         return /** @type {Session} */ (this.#session);
     }
 
-    /** @template T @param {(session: Session) => Promise<T>} act It fails when the session stops. @returns {Promise<T>} */
+    /**
+     * Fails as soon as the session stops.
+     *
+     * @template T
+     * @param {(session: Session) => Promise<T>} act
+     * @returns {Promise<T>}
+     */
     async #do(act) {
         let isDone = false;
         try {
@@ -341,7 +347,7 @@ export class Client {
     /** @template T @param {(session: Session) => Promise<T>} act @returns {Promise<T>} */
     #doLinked(act) {
         return this.#do((session) => {
-            if (session.state === "needsLink") throw new Failure("notLinked", "link this device, or start a new identity");
+            if (session.state === "needsLink") throw new Failure("notLinked", "link this device first");
             return act(session);
         });
     }
@@ -446,6 +452,8 @@ export class Client {
     #takeStop(account, code, text) {
         if (!Object.values(codes).includes(code)) return this.#stop(new Failure(code ? "refused" : "storage", text));
         this.#stop(new Failure("notLoggedIn", `the server has ended this login: ${text}`));
+        // The token works again once the account is enabled.
+        if (code === codes.disabled) return;
         // If this fails, the server says the same at the next start.
         this.#changeLogin(() => this.#login.end(account, code === codes.removed)).catch(() => {});
     }

@@ -27,7 +27,9 @@ export class Failure extends Error {
 /** @param {unknown} error @returns {Failure} */
 export function failureOf(error) {
     if (error instanceof Failure) return error;
-    if (error instanceof Refusal) return new Failure(kinds[error.code] ?? "refused", error.message, { code: error.code });
+    if (error instanceof Refusal) {
+        return new Failure(kinds[error.code] ?? "refused", error.message, { code: error.code });
+    }
     const kind = error instanceof TypeError || error instanceof Refused ? "invalid" : "storage";
     return new Failure(kind, error instanceof Error ? error.message : `${error}`, { cause: error });
 }
@@ -35,7 +37,7 @@ export function failureOf(error) {
 /** @param {Record<string, unknown>} values By the names that the caller knows. @returns {void} */
 export function requireTexts(values) {
     for (const [name, value] of Object.entries(values)) {
-        if (typeof value !== "string" || value === "") throw new Failure("invalid", `${name} must be a text, not empty`);
+        if (typeof value !== "string" || !value) throw new Failure("invalid", `${name} must be a text, not empty`);
     }
 }
 

@@ -21,7 +21,9 @@ import { messageOf, noticesOf } from "./views.js";
  * @property {(code: number, text: string) => void} stop
  */
 
-const states = /** @type {const} */ ({ starting: "preparing", unlinked: "needsLink", forged: "needsLink", listed: "ready" });
+const states = /** @type {const} */ ({
+    starting: "preparing", unlinked: "needsLink", forged: "needsLink", listed: "ready",
+});
 
 /** The page's client during one login. It turns what that tells into the events of an app. */
 export class Session {
@@ -101,7 +103,8 @@ export class Session {
             case "changed": return this.#takeChanges(event);
             case "trust": return this.#takeTrust();
             case "told": return takeFrame(event.frame);
-            case "status": return event.isOnline && this.connection.type === "connecting" ? this.#connect("online") : [];
+            case "status":
+                return event.isOnline && this.connection.type === "connecting" ? this.#connect("online") : [];
             case "online": return this.#connect("catchingUp");
             case "reconnect": return this.#connect("offline");
             case "drained":
@@ -160,7 +163,8 @@ export class Session {
         for (const request of [...messages, ...invitations]) this.#enqueue(async () => takeFrame({ request }));
         const chats = await this.client.chats();
         for (const { group, writers } of (await this.api.get("groups")).groups) {
-            if (writers || chats.find(({ name }) => name === group)?.writers) await this.client.setWriters(group, writers);
+            const known = chats.find(({ name }) => name === group);
+            if (writers || known?.writers) await this.client.setWriters(group, writers);
         }
     }
 }

@@ -152,7 +152,8 @@ export type Body =
     | { readonly type: "missing"; readonly count: number }
     | { readonly type: "lifetimeChanged"; readonly seconds: number }
     /** `event` is named as in the protocol, such as `added`. */
-    | { readonly type: "groupChanged"; readonly event: string; readonly by: string; readonly members: readonly string[] };
+    | { readonly type: "groupChanged"; readonly event: string; readonly by: string;
+        readonly members: readonly string[] };
 
 export interface Conversation {
     readonly id: string;

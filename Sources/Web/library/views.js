@@ -9,7 +9,9 @@ import { ticks } from "../history/ticks.js";
 
 /** By tick. */
 const statuses = /** @type {const} */ (["waiting", "waiting", "sent", "delivered", "read", "expired"]);
-const plainBodies = /** @type {const} */ ({ gone: "deleted", waiting: "waiting", lost: "unreadable", unknown: "unknown" });
+const plainBodies = /** @type {const} */ ({
+    gone: "deleted", waiting: "waiting", lost: "unreadable", unknown: "unknown",
+});
 
 /** @param {Entry} entry @param {import("../history/database.js").Database} database @returns {Promise<Message>} */
 export async function messageOf(entry, database) {
@@ -35,7 +37,8 @@ export async function messageOf(entry, database) {
 /** @param {Entry} entry @returns {import("./types").Body} */
 function bodyOf({ type, file, event }) {
     if (type === "text") {
-        return file ? { type: "file", name: file.name ?? "", size: file.size, mediaType: file.mediaType ?? "" } : { type };
+        if (!file) return { type };
+        return { type: "file", name: file.name ?? "", size: file.size, mediaType: file.mediaType ?? "" };
     }
     if (type !== "event") return { type: plainBodies[type] };
     if (event.event === "lost") return { type: "missing", count: event.count };

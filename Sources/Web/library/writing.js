@@ -32,7 +32,7 @@ export async function write(session, content, { to, replyingTo, key, name }) {
     const mark = key ? `key ${key}` : crypto.randomUUID();
     if (key && await database.marked(mark)) return mark;
     const answered = replyingTo === undefined ? undefined : await database.entryAt(Number(replyingTo) || 0);
-    if (answered && answered.chat !== to) throw new Failure("invalid", "a reply goes to the conversation of its message");
+    if (answered && answered.chat !== to) throw new Failure("invalid", "a reply must stay in its conversation");
     const lifetimeS = (await database.chat(to))?.lifetimeS;
     /** @type {Draft["body"]} */
     const body = typeof content === "string" ? { text: content }
@@ -56,7 +56,8 @@ export async function change(session, id, type, text) {
         throw new Failure("invalid", "an edit replaces a text with a text, and a reaction is a text");
     }
     if (type !== "reaction" && author !== user) throw new Failure("notYours", `${author} has written this message`);
-    if (type !== "reaction" && !mayChange(type, { from: user, sentAtMs: client.now() }, { from: user, sentAtMs: atMs })) {
+    const [now, then] = [client.now(), atMs].map((sentAtMs) => ({ from: user, sentAtMs }));
+    if (type !== "reaction" && !mayChange(type, now, then)) {
         throw new Failure("tooLate", "this message is too old for that");
     }
     if (!message) throw new Failure("invalid", "this message was never sent");

@@ -82,6 +82,7 @@ class Transaction {
     #requests = [];
     /** @type {"waiting" | "running" | "ended"} */
     #phase = "waiting";
+    #isCommitting = false;
 
     /** @param {Tables} tables */
     constructor(tables) {
@@ -114,11 +115,15 @@ class Transaction {
         return request;
     }
 
-    /** It does so by itself. */
-    commit() {}
+    /** It commits by itself. This only rules an abort out. */
+    commit() {
+        this.#isCommitting = true;
+    }
 
     abort() {
-        if (this.#phase === "ended") throw new DOMException("the transaction has ended", "InvalidStateError");
+        if (this.#phase === "ended" || this.#isCommitting) {
+            throw new DOMException("the transaction ends already", "InvalidStateError");
+        }
         this.#fail(new DOMException("the transaction was aborted", "AbortError"));
     }
 
@@ -220,10 +225,10 @@ class ObjectStore {
 
     /** @param {unknown} [query] @param {"next" | "prev"} [direction] @returns {Request} */
     openCursor(query, direction) {
-        const [bounds, request] = [boundsOf(query), new Request()];
+        const [bounds, request, isBackward] = [boundsOf(query), new Request(), direction === "prev"];
         /** @param {Row} [after] @returns {Request} */
         const step = (after) => this.transaction.request(() => {
-            const [row] = this.#tables.select(this.#source, bounds, { count: 1, isBackward: direction === "prev", after });
+            const [row] = this.#tables.select(this.#source, bounds, { count: 1, isBackward, after });
             return row ? { value: readValue(row.value), continue: () => step(row) } : null;
         }, request);
         return step();

@@ -162,7 +162,8 @@ export class Tables {
         this.#sql("DELETE FROM places INDEXED BY places_by_key WHERE store = ? AND key = ?").run(store, key);
         for (const [name, path] of Object.entries(indexes)) {
             const place = Array.isArray(path) ? path.map(at) : at(path);
-            if (isKey(place)) this.#sql("INSERT INTO places VALUES (?, ?, ?, ?)").run(store, name, sortable(place), key);
+            if (!isKey(place)) continue;
+            this.#sql("INSERT INTO places VALUES (?, ?, ?, ?)").run(store, name, sortable(place), key);
         }
     }
 

@@ -37,7 +37,8 @@ def test_buyer_and_seller_talk_about_an_order(world_of, start_cluster, port, tmp
     world = world_of(start_cluster(1, slots=8, options=[
         "--app-login-issuer", "shop", "--app-login-keys", str(key), "--allowed-origins", shop, "--sign-up", "closed"]))
     library = f"{world.urls[0]}library/roost.js"
-    server = world.spawn(["node", SHOP / "server.mjs", world.nodes[0].url, key, str(port), library], stdout=subprocess.PIPE)
+    server = world.spawn(
+        ["node", SHOP / "server.mjs", world.nodes[0].url, key, str(port), library], stdout=subprocess.PIPE)
     assert server.stdout.readline().startswith("Open")
 
     buyer = world.visit("buyer", url=f"{shop}/?as=buyer")

@@ -82,7 +82,10 @@ await until(async () => (await ada.message(first.id))?.status === "read");
 same((await ada.message(first.id))?.reactions, { ben: "👍" });
 same((await ben.conversations()).map(({ id, unreadCount }) => [id, unreadCount]), [["ada", 0]]);
 ben.watch(["ada"]);
-await until(() => ada.typing("ben") ?? heard.some((event) => event.type === "typing" && event.user === "ada"));
+await until(() => {
+    ada.typing("ben");
+    return heard.some((event) => event.type === "typing" && event.user === "ada");
+});
 same(await ada.safetyNumber("ben"), await ben.safetyNumber("ada"));
 
 // A deleted text leaves the disk, and no file is open to others.
@@ -136,7 +139,8 @@ await fails("wrongLinkCode", ada.linkDevice({ code: "A".repeat(20) }));
 await ada.linkDevice({ code });
 await tablet.waitUntilLinked();
 await tablet.send("from the tablet", { to: "ben" });
-same([(await sees(ben, "ada", "from the tablet")).isOwn, (await sees(ada, "ben", "from the tablet")).isOwn], [false, true]);
+same((await sees(ben, "ada", "from the tablet")).isOwn, false);
+same((await sees(ada, "ben", "from the tablet")).isOwn, true);
 await tablet.logOut();
 same([tablet.state, tablet.user], ["loggedOut", undefined]);
 
@@ -170,6 +174,18 @@ await until(() => asked.some((event) => event.type === "request" && event.from =
 await ben.accept("cleo");
 await sees(ben, "cleo", "may I?");
 
+// A device whose token is refused gets a new one, and keeps its keys.
+await cleo.close();
+const sqlite = new (await import("node:sqlite")).DatabaseSync("cleo/device.sqlite");
+sqlite.exec(`UPDATE records SET value = json_set(value, '$.token', 'ended') WHERE plain = '["array","account"]'`);
+sqlite.close();
+const again = await RoostClient.open({ directory: "cleo", node });
+await until(() => again.state === "loggedOut");
+await again.logIn({ name: "cleo", password });
+await again.send("still me", { to: "ben" });
+await sees(ben, "cleo", "still me");
+same((await ben.messages("cleo")).map(({ text }) => text), ["may I?", "still me"]);
+
 // Nothing keeps the process alive after this.
-await Promise.all([ada, ben, cleo, tablet].map((client) => client.close()));
+await Promise.all([ada, ben, again, tablet].map((client) => client.close()));
 console.log("done");

@@ -52,9 +52,9 @@ Object.assign(globalThis, {
 
 test("keys sort as in IndexedDB", () => {
     const keys = [
-        -Infinity, -2, -0.5, 0, 2 ** -20, 1, 1.5, 256, 2 ** 53, Infinity, "", "\0", "a", "a\0", "a b", "a!", "~", "\x7f",
-        "é", "😀", "\uffff", Uint8Array.of(), Uint8Array.of(0), Uint8Array.of(0, 255), Uint8Array.of(200), [], [1], [1, 2],
-        [1, "a"], [1, []], ["a"], ["a", 0], ["a", []], ["ab"], [[]],
+        -Infinity, -2, -0.5, 0, 2 ** -20, 1, 1.5, 256, 2 ** 53, Infinity, "", "\0", "a", "a\0", "a b",
+        "a!", "~", "\x7f", "é", "😀", "\uffff", Uint8Array.of(), Uint8Array.of(0), Uint8Array.of(0, 255),
+        Uint8Array.of(200), [], [1], [1, 2], [1, "a"], [1, []], ["a"], ["a", 0], ["a", []], ["ab"], [[]],
     ].map(sortable);
     for (const [i, key] of keys.slice(1).entries()) holds(compareBytes(behind(keys[i]), key) < 0, `key ${i}`);
     same(sortable(-0), sortable(0));
@@ -62,7 +62,8 @@ test("keys sort as in IndexedDB", () => {
 
 test("values come back as they were, and what cannot is refused", async () => {
     const value = {
-        a: [1n << 63n, Infinity, undefined, null, ["bigint", "7"]], text: "\ud800", bytes: Uint8Array.of(1, 2, 3).subarray(1),
+        a: [1n << 63n, Infinity, undefined, null, ["bigint", "7"]], text: "\ud800",
+        bytes: Uint8Array.of(1, 2, 3).subarray(1),
         map: new Map([[7n, new Set(["x"])]]), ...JSON.parse('{"__proto__": {"b": 1}}'),
     };
     (await import("node:assert/strict")).deepEqual(readValue(writeValue(value)), value);

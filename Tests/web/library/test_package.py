@@ -105,4 +105,5 @@ def test_the_history_has_the_same_rules_on_sqlite(release, tmp_path):
 def test_the_released_store_opens(release, port, tmp_path):
     sample = ROOT / "Tests/released/records/node-store.sqlite.gz"
     (tmp_path / "device.sqlite").write_bytes(gzip.decompress(sample.read_bytes()))
-    assert check("node", HERE / "released.js", tmp_path, f"http://127.0.0.1:{port}", timeout=PATIENCE).endswith("done\n")
+    output = check("node", HERE / "released.js", tmp_path, f"http://127.0.0.1:{port}", timeout=PATIENCE)
+    assert output.endswith("done\n")

@@ -17,6 +17,6 @@ build_npm() {
     sed "s/VERSION/${version:?}/" "$root/cluster/packaging/npm/package.json" >"$1/package/package.json"
     cp "$root/LICENSE" "$1/package/LICENSE"
     cp "$root/Sources/Docs/Apps/JavaScript.md" "$1/package/README.md"
-    tar -C "$1" -c --sort name --mtime "@$SOURCE_DATE_EPOCH" --owner 0 --group 0 --numeric-owner --mode a=rX,u+w package |
-        gzip -9n >"$2"
+    tar -C "$1" -c --sort name --mtime "@$SOURCE_DATE_EPOCH" --owner 0 --group 0 --numeric-owner \
+        --mode a=rX,u+w package | gzip -9n >"$2"
 }
