@@ -11,7 +11,8 @@ const prose = /^[A-Z][a-z]+$|(^|\s)(A|I|[A-Z][a-z]+)[,:]? [a-z{]|[a-z}] [a-z]+[.
 const neverTranslated =
     /^(Roost( \{\})?|Bearer \{\}|Adobe|Browser|Firefox|Edge|Opera|Chrome|Safari|Android|Windows|Mac|Linux)$/;
 /** Calls whose texts are for developers, or are compared. */
-const technicalCall = /^(console\.\w+|\w*Error|DOMException|Refused|Refusal|super)$|\.(includes|startsWith|get)$/;
+const technicalCall =
+    /^(console\.\w+|\w*Error|DOMException|Failure|Refused|Refusal|super)$|\.(includes|startsWith|get)$/;
 /** Stands above a statement or a property whose English is meant. */
 const exemption = "// Not translated:";
 

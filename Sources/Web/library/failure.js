@@ -13,6 +13,7 @@ const kinds = {
 
 /** @implements {Declared} */
 export class Failure extends Error {
+    // Not translated: it is the name of the class.
     name = "Failure";
 
     /** @param {Declared["kind"]} kind @param {string} text @param {{ code?: string, cause?: unknown }} [details] */
