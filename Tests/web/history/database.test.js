@@ -1,4 +1,4 @@
-// Conversations in the browser's database. Node has none, so this runs only in browsers.
+// Conversations in the browser's database. In Node, library/store.js provides one.
 
 import { toBase64 } from "../../../Sources/Web/encryption/bytes.js";
 import { states } from "../../../Sources/Web/encryption/report.js";
@@ -6,6 +6,7 @@ import { answerFileRequest, askForFile, tellOfMiss } from "../../../Sources/Web/
 import { Database } from "../../../Sources/Web/history/database.js";
 import { DatabaseClosed } from "../../../Sources/Web/history/transaction.js";
 import { readFormerHistory, writeFormerHistory } from "../../../Sources/Web/history/former-history.js";
+import { goneIds } from "../../../Sources/Web/history/gone-ids.js";
 import { openDatabase } from "../../../Sources/Web/history/schema.js";
 import { search } from "../../../Sources/Web/history/search.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
@@ -50,7 +51,7 @@ const texts = async (database) => (await database.entries("jonas")).map(({ text,
 /** @param {Database} database */
 const unread = async (database) => (await database.chats()).map(({ unread }) => unread);
 
-if (typeof document !== "undefined") {
+if (globalThis.indexedDB) {
     test("each use rejects alike after another tab has deleted the database", () => withDatabase(async (database) => {
         await Database.delete(account.user);
         const uses = [
@@ -113,7 +114,7 @@ if (typeof document !== "undefined") {
         });
         const turn = received(99, { type: "second turn", startMs: 0, restoredAtMs: 0n, messages: [] });
         await store(Object.entries(sample.payloads));
-        same([...(await database.goneIds()).values()], [false]);
+        same([...(await goneIds(database)).values()], [false]);
         await save(database, [turn, received(1), own(2, {})]);
         const [entry] = await database.entries("jonas");
         await database.change(async ({ store }) => void await store.put({ ...entry, ...sample.entry }));
