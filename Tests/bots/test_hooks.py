@@ -120,7 +120,8 @@ def test_an_alert_that_never_becomes_a_message_is_reported_on_standard_error(sta
     bot.restart("--hook", "@tom")
     stage.run("operator", "user", "delete", "tom", "--yes", "--data", stage.node.folder / "data")
     post(bot.hooks["@tom"], b"too late for tom")
-    wait_for("the warning", lambda: "too late for tom" in bot.log.read_text())
+    wait_for("the warning", lambda: "has not reached tom" in bot.log.read_text())
+    assert "too late" not in bot.log.read_text()
 
 
 @pytest.mark.needs("prometheus-alertmanager")

@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from harness.http_client import request
 from harness.waiting import wait_for
 from terminal.test_failures import give_out_again
 
@@ -19,10 +20,11 @@ def bob(shared_stage, shared_bot):
 
 
 @pytest.fixture(autouse=True)
-def nothing_waits(request, bot, bob):
+def nothing_waits(bot, bob):
+    mark = f"mark {bob.questions}"
     bot.call("getUpdates", allowed_updates=ALL)
-    bob.write("robot", request.node.name)
-    bot.take(with_text(request.node.name))
+    bob.write("robot", mark)
+    bot.take(with_text(mark))
 
 
 def texts(updates):
@@ -122,6 +124,8 @@ def test_allowed_updates_are_remembered_and_the_rest_is_dropped(bot, bob):
     bot.restart()
     bob.enter("/edit unheard", "only messages")
     assert texts(bot.take(with_text("only messages"))) == ["only messages"]
+    bob.enter("/delete")
+    assert len(bot.take(of_type("deleted"))) == 1
     assert bot.call("getUpdates", allowed_updates=ALL) == []
 
 
@@ -192,7 +196,7 @@ def test_a_name_with_a_new_holder_has_a_new_number_and_waits_for_trust(stage, bo
     former = stage.terminal("sam")
     former.write("robot", "I am the first")
     old = bot.take(with_text("I am the first"))[-1]["message"]["from"]["id"]
-    bot.call("sendMessage", chat_id=old, text="for the first")
+    bot.restart("--hook", "@sam").call("sendMessage", chat_id=old, text="for the first")
     former.see("for the first")
     former.leave()
     give_out_again(stage.node, "sam")
@@ -202,6 +206,7 @@ def test_a_name_with_a_new_holder_has_a_new_number_and_waits_for_trust(stage, bo
     new = updates[-1]["message"]["from"]["id"]
     assert new != old and bot.call("getChat", chat_id="@sam")["id"] == new
     assert "new holder" in refusal(bot.ask("sendMessage", chat_id=old, text="payslip"), 403)
+    assert "new holder" in refusal(request("POST", bot.hooks["@sam"], b"payslip"), 403)
 
     bot.call("sendMessage", chat_id=new, text="welcome")
     if not any(map(of_type("notice"), updates)):
@@ -224,7 +229,8 @@ def test_a_message_that_fails_after_its_200_is_reported(stage, bot):
     sent = bot.call("sendMessage", chat_id=chat, text="too late")
     *_, update = bot.take(lambda update: update.get("roost_event", {}).get("message_id") == sent["message_id"])
     assert (update["roost_event"]["type"], update["roost_event"]["chat"]["id"]) == ("notDelivered", chat)
-    wait_for("the warning", lambda: "tom" in bot.log.read_text())
+    wait_for("the warning", lambda: "has not reached tom" in bot.log.read_text())
+    assert "too late" not in bot.log.read_text()
 
 
 def test_a_message_that_has_expired_on_the_nodes_is_missed(stage, bot):
