@@ -15,6 +15,7 @@ from harness.http_client import request
 from harness.operating import finish
 from harness.waiting import wait_for
 from operators.restoring.case import admin
+from operators.test_lost_accounts import give_back, lose
 from push.services import Service
 from security.access.holders import ADD, Keys, text
 from security.access.routes import is_welcome
@@ -172,6 +173,26 @@ def test_operators_win_over_the_app(shop):
     refused(shop.log_in(name, shop.ticket("leaver")["ticket"]), "SIGN_ON_FAILED")
 
 
+def test_a_login_of_the_app_is_tied_to_no_other_account(shop):
+    admin(shop.nodes[0], "users", {"name": "staff", "password": PASSWORD})
+    customer, ticket = shop.enter("staff"), shop.ticket("staff", fresh=True)["ticket"]
+    assert shop.call("me", {"password": ticket}, customer["token"], "DELETE") == {}
+    token = shop.log_in("staff", PASSWORD)["token"]
+    refused(shop.call("me/app-login", {"ticket": ticket, "password": PASSWORD}, token, "PUT"), "SIGN_ON_FAILED")
+    refused(shop.log_in("staff", ticket), "SIGN_ON_FAILED")
+    assert shop.name("staff") not in ("staff", customer["user"])
+
+
+def test_a_lost_account_is_not_replaced_while_it_can_come_back(start_cluster, tmp_path):
+    app = App(tmp_path)
+    shop = Shop(start_cluster(1, app.settings, 8), app)
+    name = shop.name("ada")
+    lose(shop.nodes[0], name)
+    refused(shop.call("app/users", app.body("ada")), "UNAVAILABLE", "roost losses")
+    give_back(shop.nodes[0], name)
+    assert shop.name("ada") == name
+
+
 def test_the_webhook_hears_once_of_a_person_without_keys(shop, gateway):
     seller, buyer, later = shop.enter("seller"), shop.name("buyer"), shop.name("later")
     gateway.answers[buyer] = [(503, {}, b"")]
@@ -212,7 +233,9 @@ def test_the_rates_of_tickets_and_accounts(start_cluster, tmp_path):
 @pytest.mark.parametrize(("content", "advice"), [
     ("hunter2", "32 to 512"), ("ssh-ed25519 " + "hunter2" * 9, "32 to 512"), ("", "1 to 3 keys"),
     (("hunter2" * 9 + "\n") * 4, "1 to 3 keys"), (public(rsa.generate_private_key(65537, 1024)), "2048 bits"),
-    ("-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----", "-pubout")], ids=range(6))
+    ("-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----", "-pubout"),
+    *(("".join(public(key).splitlines()[1:-1]), "needs the lines")
+      for key in (*PRIVATE.values(), ed25519.Ed25519PrivateKey.generate()))], ids=range(9))
 def test_a_wrong_key_file_is_explained(roost, tmp_path, content, advice):
     file = secret_file(tmp_path / "keys", content)
     settings = "--app-login-issuer", "shop", "--app-login-keys", file, "--data", tmp_path / "data"

@@ -24,8 +24,14 @@ public struct AppTokens: Sendable {
         case ecdsa(ES256PublicKey)
         case eddsa(EdDSA.PublicKey)
 
-        /// A public key in any other form must not pass for a secret, so few characters are allowed.
+        /// What the base64 of a public key has near its beginning: RSA in two forms, the NIST curves, and Ed25519.
+        private static let publicMarks: [String] = ["BgkqhkiG9w0B", "MIIBCgKCAQEA", "KoZIzj0CAQ", "MCowBQYDK2Vw"]
+
+        /// Anybody could sign with a public key that passes for a secret, so few characters are allowed.
         init(secret line: Substring) throws(OIDCFailure) {
+            guard !Self.publicMarks.contains(where: { line.contains($0) }) else {
+                throw .unusable("a public key needs the lines -----BEGIN PUBLIC KEY----- and -----END PUBLIC KEY-----")
+            }
             let isPlain: Bool = line.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "+/=_-".contains($0)) }
             guard isPlain, (32...512).contains(line.utf8.count) else {
                 throw .unusable("a secret is a line of 32 to 512 letters, digits and +/=_-. Run: openssl rand -hex 32")

@@ -126,6 +126,10 @@ struct AppLoginResources: ClientFeature {
         guard let name = UserName(text) else { throw Denial.internalError }
         let (limits, client): (RequestLimits, LimitKey) = (passwords.limits, .address(address.limitKey))
         if let wait = limits.wait(.account, client) { throw limits.refusal(.account, for: wait) }
+        // The person's account or tie may come back, and a second account would hide it for good.
+        for checked in [old.flatMap { UserName($0.user) }, name].compactMap({ $0 }) {
+            guard try await !admission.isLost(checked) else { throw Denial.appAccountInDoubt }
+        }
         let visit: SignOnVisit = visit(of: login, tie: old)
         try await access.ownAccount(of: visit, named: name)
         return try await access.found(name, for: visit, random: passwords.passwords) { blank, tie in

@@ -6,6 +6,10 @@ extension Denial {
         .forbidden, .passwordsOff, "your password works again after you have used single sign-on in a browser")
     static let ticketConfirmsNothing: Denial = Denial(
         .forbidden, .badRequest, "this step needs your password: if you have none, ask the operators for a link")
+    static let appAccountInDoubt: Denial = Denial(
+        .unavailable, .unavailable,
+        "this person's account may be among lost data: an operator must restore it or accept the loss (roost losses)",
+        retryS: 60)
 
     static func badTicket(of source: SignOnTicket.Source) -> Denial {
         let advice: String =

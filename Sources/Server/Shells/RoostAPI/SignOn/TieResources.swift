@@ -4,7 +4,8 @@ import Hummingbird
 import RoostCore
 import RoostTransport
 
-/// `PUT /v1/me/sso` and `PUT /v1/me/app-login`: ties the person of a ticket to the caller's account.
+/// `PUT /v1/me/sso` and `PUT /v1/me/app-login`: ties the person of a ticket to the caller's account. An app's person
+/// only returns to the account that the app has made.
 struct TieResources: Sendable {
     private let source: SignOnTicket.Source
     private let access: SignOnAccess
@@ -28,7 +29,9 @@ struct TieResources: Sendable {
         try await passwords.allow([.connectSignOn], to: caller, password: body.password)
         let visit: SignOnVisit = try await access.visit(of: ticket, mustBeFresh: true)
         let salt: Data = Data(caller.account.password.salt)
-        try await access.ownAccount(of: visit, named: caller.name)
+        let own: Account? = try await access.ownAccount(of: visit, named: caller.name)
+        // Otherwise a customer's login would keep an account open that the provider has given up.
+        guard own != nil || source == .provider else { throw Denial.badTicket(of: source) }
         try await access.replace(
             visit.tie, with: .init(user: caller.name.text, salt: salt, heldUntil: 0), of: visit.key)
         try await access.note(visit, at: caller.account, salt: salt)
