@@ -34,7 +34,8 @@ def name(device):
 
 
 def events(device, count, *options):
-    return [json.loads(line) for line in device.roost("listen", "--json", "--count", count, *options).stdout.splitlines()]
+    lines = device.roost("listen", "--json", "--count", count, *options).stdout.splitlines()
+    return [json.loads(line) for line in lines]
 
 
 def fetch_until(device, reader, *statement):

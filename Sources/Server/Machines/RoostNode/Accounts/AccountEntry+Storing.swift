@@ -226,7 +226,7 @@ extension AccountEntry {
     // MARK: Receipts
 
     /// Merges progress into the receipts of the mailbox, and returns what has risen.
-    /// - Parameter isFresh: whether it comes from a gateway. The log and copies may have a former holder's receipts.
+    /// It `isFresh` if it comes from a gateway. The log and copies may have a former holder's receipts.
     mutating func store(
         _ progress: ReceiptProgress, as key: ReceiptTable.Key, isFresh: Bool = false, freed: inout FreedSpace
     ) -> ReceiptProgress.Rise {
