@@ -176,7 +176,7 @@ def test_a_recovery_notices_a_contacts_new_identity(scene, is_blocked):
     ada.has("bob", "Early", "not delivered: bob has a new identity")
 
 
-def test_the_author_is_told_if_a_blocked_readers_new_device_may_miss_a_message(scene):
+def test_a_blocked_reader_who_links_a_device_has_the_message(scene):
     login = "--password", PASSWORD, "--node", scene.nodes[0].url
     phone = Terminal(scene, "ada-phone")
     phone.see("connected to")
@@ -185,7 +185,8 @@ def test_the_author_is_told_if_a_blocked_readers_new_device_may_miss_a_message(s
     bob, tablet = Terminal(scene, "bob"), Terminal(scene, "bob-tablet", *login)
     bob.enter(tablet.see(r"(/add-device .*)\n")[1])
     tablet.see("this device is linked")
-    Terminal(scene, "ada-phone").has("bob", "Early", "not delivered")
+    bob.has("ada", "Early")
+    Terminal(scene, "ada-phone").has("bob", "Early", "✓✓")
 
 
 def test_a_recovered_message_gets_no_tick_from_a_reader_who_has_recovered(scene):

@@ -53,10 +53,9 @@ export function checkReceipt(state, receipt) {
     return { ...receipt, deliveredUpTo: 0, readUpTo: 0 };
 }
 
-/** @param {State} state @param {string} chat A person with a new device. `isLost`: it replaces the others. */
-export function noteLostDevices(state, chat, isLost = true) {
-    const upToMs = blocksAt(state, chat) ? Infinity
-        : isLost && mayHaveReportedInVain(state, chat) && state.link.restoredAtMs;
+/** @param {State} state @param {string} chat A person who has lost their devices. */
+export function noteLostDevices(state, chat) {
+    const upToMs = blocksAt(state, chat) ? Infinity : mayHaveReportedInVain(state, chat) && state.link.restoredAtMs;
     if (upToMs) state.updates.push({ type: "beyondRepair", chat, upToMs });
 }
 

@@ -151,9 +151,8 @@ function noteDevices(state, before, chain) {
     const [{ user, entries }, shared] = [before, sharedDevices(before, chain)];
     const added = [...chain.devices.keys()].filter((device) => !shared.includes(device)).map(String);
     if (entries.length > 0) for (const device of added) state.link.times.set(`added ${user} ${device}`, state.nowMs);
-    const isLost = chain.entries.slice(entries.length).map(signerOf).some(isRecoveryCode);
-    const isNew = isLost || !added.every(isRecoveryCode);
-    if (entries.length > 0 && isNew) noteLostDevices(state, user, isLost);
+    const signers = chain.entries.slice(entries.length).map(signerOf);
+    if (entries.length > 0 && signers.some(isRecoveryCode)) noteLostDevices(state, user);
     if (user === state.user && state.isListed) tellOfDevices(state, added);
 }
 

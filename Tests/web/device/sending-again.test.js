@@ -227,7 +227,7 @@ scenario("a blocked reader's new identity counts before its receipt", async () =
     same(told().slice(0, 2).map(({ type }) => type), ["beyondRepair", "receipt"]);
 });
 
-scenario("a blocked reader's new device counts before its receipt", async () => {
+scenario("a blocked reader's linked device leaves the ticks to the receipt", async () => {
     const [alice, bob] = await signUp("alice", "bob");
     await tell(alice, bob.name, "first", bob);
     await rest(alice, bob);
@@ -238,7 +238,7 @@ scenario("a blocked reader's new device counts before its receipt", async () => 
     const told = () => alice.updates
         .filter(({ type, receipt }) => type === "beyondRepair" || receipt?.deliveredUpTo === 9);
     await until("she has the receipt", () => told().some(({ receipt }) => receipt));
-    same(told().map(({ type }) => type), ["beyondRepair", "receipt"]);
+    same(told().map(({ type }) => type), ["receipt"]);
 });
 
 scenario("after a restore, a reader's new identity counts before its receipt", async () => {

@@ -59,10 +59,10 @@ extension DeviceMachine {
         pass(frame)
     }
 
-    /// The nodes have answered about a chain that this device had as `known`.
-    mutating func checkedKeys(of user: UserName, known: DeviceChain, _ answer: EncryptedSession.Answer) {
-        // A block drops a new device's request for the messages that it cannot open.
-        if blockedTimes.contains(user.text, at: .max), encryption.keys[user].chain.hasNewReader(since: known) {
+    /// The nodes have answered about a chain of which this device had `known` entries.
+    mutating func checkedKeys(of user: UserName, known: Int, _ answer: EncryptedSession.Answer) {
+        if known > 0, blockedTimes.contains(user.text, at: .max), encryption.keys[user].chain.hasRecovery(after: known)
+        {
             step.history.append(.beyondRepair(user, upTo: .highest))
         }
         guard !encryption.isFetching(user) else { return }

@@ -153,9 +153,9 @@ public struct DeviceMachine: Sendable {
     public mutating func answered(_ outcomes: [(KeyRequest, EncryptedSession.Answer)], now: Time) {
         advance(to: now)
         let current = outcomes.filter { $0.0.connection == connection }.map { ($0.0.kind, $0.1) }
-        var fetched: [(UserName, DeviceChain, EncryptedSession.Answer)] = []
+        var fetched: [(UserName, Int, EncryptedSession.Answer)] = []
         for case (.fetchKeys(let user, _), let answer) in current {
-            fetched.append((user, encryption.keys[user].chain, answer))
+            fetched.append((user, encryption.keys[user].chain.entries.count, answer))
         }
         if !current.isEmpty { perform(encryption.answered(current, now: wall, random: &random)) }
         for (user, known, answer) in fetched { checkedKeys(of: user, known: known, answer) }

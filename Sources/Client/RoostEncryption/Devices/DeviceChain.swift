@@ -169,13 +169,6 @@ public struct DeviceChain: Equatable, Sendable {
         entries.dropFirst(count).contains { DeviceChain.signer(of: $0).isRecoveryCode }
     }
 
-    /// Whether a device was added or recovered since an earlier state of the chain. Nothing is new if that is empty.
-    public func hasNewReader(since known: DeviceChain) -> Bool {
-        guard !known.entries.isEmpty else { return false }
-        return hasRecovery(after: known.entries.count)
-            || devices.contains { !$0.id.isRecoveryCode && !known.devices.contains($0) }
-    }
-
     /// The device that has signed a checked entry.
     static func signer(of entry: [UInt8]) -> DeviceID {
         DeviceID(entry[105..<113].reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
