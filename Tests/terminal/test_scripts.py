@@ -1,5 +1,6 @@
 """A script is offline between its runs, and has only its exit code and its output to go by."""
 
+import base64
 import contextlib
 import json
 import os
@@ -110,6 +111,19 @@ def test_a_backlog_that_does_not_end_stops_no_message(start_cluster, tmp_path, s
     wait_for("the encryption", lambda: robot.sql("SELECT 1 FROM outbox WHERE hash NOT NULL"))
     tap.passes = lambda _, got: len(got)
     assert bob.texts(1) == ["all the same"]
+
+
+def test_the_nodes_keep_a_file_by_the_timer_of_its_message(start_cluster, tmp_path, stack):
+    tap = stack.enter_context(contextlib.closing(Tap()))
+    [tap.node] = start_cluster(1, ["--client-advertise", tap.url], slots=8).nodes
+    robot, bob = (Device(name, tap, tmp_path, stack) for name in ["robot", "bob"])
+    robot.roost("send", "bob", "hello")
+    for change, days in ("1d", [b"3"]), ("off", []):
+        chat(bob, "/to robot", f"/disappear {change}")
+        tap.connections.clear()
+        robot.roost("send", "@bob", "--file", nodes.random_file(tmp_path, 9))
+        [fields] = re.findall(rb"(?i)upload-metadata: (.*)\r", b"".join(sent for sent, _ in tap.connections))
+        assert [base64.b64decode(text) for text in re.findall(rb"days ([^,]+)", fields)] == days
 
 
 def test_a_script_answers_the_message_that_has_waited_for_it(world):

@@ -42,7 +42,7 @@ extension RoostClient {
         do {
             let exchange = try read { try $0.fileExchange() }
             for file in exchange.dueUploads(running: files.runningUploads) where files.isActive {
-                start(Transfer(file)) { try await $0.upload(file) }
+                start(Transfer(file)) { try await $0.upload(WaitingLifetimes.renew(file, of: $0)) }
             }
             for file in exchange.wanted where files.mayDownload {
                 guard files.isActive && !file.isWaitingForSender || FileKeeper.shelf(of: self).has(file.file.id) else {

@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import RoostConnection
 import RoostEncryption
 
 /// The lifetimes of texts and files that were written before this device had caught up.
@@ -28,6 +29,15 @@ struct WaitingLifetimes {
             try history.run("UPDATE outbox SET content = ? WHERE id = ?", [Data(try content.json()), entry.id])
             try history.run("UPDATE message SET lifetime = ? WHERE id = ?", [new, id])
         }
+    }
+
+    /// The nodes keep a file by the lifetime of its message, which is written after the upload. So that waits too.
+    static func renew(_ file: OutgoingFile, of client: isolated RoostClient) async throws -> OutgoingFile {
+        guard file.repeatedMessage == nil else { return file }
+        await Backlog.wait(in: client)
+        var renewed: OutgoingFile = file
+        renewed.follow(lifetimeSeconds: try client.read { try $0.lifetime(in: file.to) })
+        return renewed
     }
 
     /// `nil` if the old one stays.

@@ -39,7 +39,7 @@ public struct OutgoingFile: Codable, Equatable, Sendable {
     /// What happens afterwards.
     public let purpose: Purpose
     /// How long the nodes keep it; `nil` for as long as they keep any file.
-    public let days: Int?
+    public private(set) var days: Int?
     /// `nil` until the file was read for the first time.
     public internal(set) var upload: FileUpload?
     /// Whether the nodes refuse it now, because of a quota or a full disk. The next connection tries again.
@@ -65,4 +65,7 @@ public struct OutgoingFile: Codable, Equatable, Sendable {
 
     /// The message that names the file already.
     package var repeatedMessage: Int64? { answeredMessage ?? forwardedMessage }
+
+    /// Its message will have another lifetime than was known when the file was chosen.
+    package mutating func follow(lifetimeSeconds: UInt32) { days = FileExchange.days(forLifetime: lifetimeSeconds) }
 }
