@@ -159,7 +159,7 @@ export function preview(home, entry) {
             if (entry.isByAdmin) return t("An admin deleted this message");
             if (entry.loss && entry.lifetimeS) return t("This message has disappeared");
             return isOwn ? t("You deleted this message") : t("{name} deleted this message", { name });
-        case "unknown": return t("This message was made by a newer app");
+        case "unknown": return t("This message is from a newer app, or not encrypted");
         case "waiting": return t("Waiting for this message");
         case "lost":
             if (isOwn) return t("This message could not be read");
