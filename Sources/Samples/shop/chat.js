@@ -28,7 +28,7 @@ async function start() {
     const chat = await askShop();
     const { RoostClient } = await import(chat.library);
     // Each person has a device of their own, also in a shared browser.
-    const client = await RoostClient.open({ directory: `shop ${chat.id}`, node: chat.node });
+    const client = await RoostClient.open({ directory: `shop ${chat.user}`, node: chat.node });
     await client.logIn({ token: chat.token });
     find("h1").textContent = chat.title;
     find("#move").onclick = async () => client.startNewIdentity({ token: (await askShop()).token });

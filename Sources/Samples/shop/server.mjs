@@ -29,7 +29,8 @@ async function chatOf(query) {
     // This sample believes the address. A real shop takes the person, and the time of their login, from its session.
     const [me, other] = query.get("as") === "seller" ? [order.seller, order.buyer] : [order.buyer, order.seller];
     const token = tokenOf(me, { auth_time: Math.floor(Date.now() / 1000) });
-    return { node, library, token, id: me.id, title: order.title, otherName: other.name, other: await userOf(other) };
+    const names = { user: await userOf(me), other: await userOf(other) };
+    return { node, library, token, title: order.title, otherName: other.name, ...names };
 }
 
 createServer(async (request, response) => {

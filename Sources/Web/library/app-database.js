@@ -2,6 +2,7 @@ import { Database } from "../history/database.js";
 import { result } from "../history/transaction.js";
 import { below } from "../history/upkeep.js";
 
+/** @typedef {import("../account/account.js").Account} Account */
 /** @typedef {import("../history/store.js").Task} Task */
 /** @typedef {import("../history/changes.js").Changes} Changes */
 /** @typedef {import("../history/store.js").Changed & { announced?: number[] }} Changed With the keys of what is new. */
@@ -14,6 +15,10 @@ const dayMs = 24 * 3600_000;
 /** @param {string} mark One that the app has chosen begins with `key`. Others serve one call. */
 const endOf = (mark) => Date.now() + (mark.startsWith("key ") ? 30 : 1) * dayMs;
 
+/** @typedef {{ key?: number, isFree?: boolean }} Mark `key` comes with the entry. A full outbox leaves it free. */
+/** @param {Mark | undefined} mark @returns {boolean} */
+export const isTaken = (mark) => !!mark && !mark.isFree;
+
 /**
  * The history, and what an app needs in the same transactions. In `payloads`, `["inbox", key]` names an entry that the
  * app has not handled yet, and `["mark", mark]` the entry that came of a draft.
@@ -22,12 +27,17 @@ export class AppDatabase extends Database {
     /** @type {Map<number, string>} Of the tasks that the leader has read. */
     #marks = new Map();
 
+    /** @param {IDBDatabase} store It outlasts a login, so `close` leaves it open. @param {Account} account */
+    constructor(store, account) {
+        super(/** @type {IDBDatabase} */ ({ transaction: store.transaction.bind(store), close() {} }), account);
+    }
+
     /** @param {Task} task @param {import("../history/body.js").Draft} [draft] */
     async addTask(task, draft) {
         const mark = draft?.mark;
         if (!mark) return super.addTask(task);
         return this.write(["payloads", "tasks"], async (payloads) => {
-            if (await result(payloads.count(["mark", mark]))) return;
+            if (isTaken(await result(payloads.get(["mark", mark])))) return;
             payloads.put({ endsAtMs: endOf(mark) }, ["mark", mark]);
             payloads.transaction.objectStore("tasks").add({ ...task, mark });
         }, { durability: "strict" });
@@ -66,9 +76,6 @@ export class AppDatabase extends Database {
         return { ...changed, announced };
     }
 
-    /** The store outlasts a login, and the client closes it. */
-    close() {}
-
     /** @param {string} name @returns {Promise<import("../history/store.js").Chat | undefined>} */
     chat(name) {
         return this.read("chats", (chats) => result(chats.get(name)));
@@ -79,7 +86,7 @@ export class AppDatabase extends Database {
         return this.read("entries", (entries) => result(entries.get(key)));
     }
 
-    /** @param {string} mark @returns {Promise<{ key?: number } | undefined>} `key` comes when the entry does. */
+    /** @param {string} mark @returns {Promise<Mark | undefined>} */
     marked(mark) {
         return this.read("payloads", (payloads) => result(payloads.get(["mark", mark])));
     }
@@ -89,9 +96,12 @@ export class AppDatabase extends Database {
         return this.read("payloads", (payloads) => result(payloads.get(below("inbox"))));
     }
 
-    /** @param {number} key @returns {Promise<unknown>} */
-    takeFromInbox(key) {
-        return this.write("payloads", (payloads) => payloads.delete(["inbox", key]), { durability: "strict" });
+    /** @param {number} key @param {boolean} wasUnreadable It stays if it is repaired since. @returns {Promise<void>} */
+    takeFromInbox(key, wasUnreadable) {
+        return this.write(["payloads", "entries"], async (payloads) => {
+            const entry = wasUnreadable && await result(payloads.transaction.objectStore("entries").get(key));
+            if (entry?.type !== "text") payloads.delete(["inbox", key]);
+        }, { durability: "strict" });
     }
 
     /** @returns {Promise<number>} Without what the device sends by itself. */
@@ -110,10 +120,11 @@ export class AppDatabase extends Database {
         const announced = [];
         for (const key of store.removals.ended.keys()) payloads.delete(["inbox", key]);
         for (const { mark, ...entry } of /** @type {Entry[]} */ ([...store.changed.values()])) {
-            const { key, type, author, event, announcedAs } = entry;
-            if (mark) payloads.put({ key, endsAtMs: endOf(mark) }, ["mark", mark]);
-            // A repair can turn a placeholder into a text.
-            const isNew = !announcedAs || (announcedAs !== type && type !== "gone");
+            const { key, type, author, event, refused, announcedAs } = entry;
+            const isFree = refused === "TOO_MANY_UNSENT";
+            if (mark) payloads.put({ key, isFree, endsAtMs: endOf(mark) }, ["mark", mark]);
+            // A repair can turn a placeholder into a text. A deletion keeps no field that it does not know.
+            const isNew = announcedAs !== type && type !== "gone";
             if (!(isNew || mark) || !await result(entries.count(key))) continue;
             await store.put(/** @type {Entry} */ ({ ...entry, announcedAs: type }));
             if (!isNew) continue;

@@ -16,6 +16,7 @@ const codes = { unauthenticated: 4001, removed: 4007, disabled: 4008 };
 const waitMaxMs = 30_000;
 /** Not every step of the device is told. */
 const lookingPauseMs = 100;
+const notLoggedIn = () => new Failure("notLoggedIn", "this device is not logged in: call logIn or register");
 
 /** @implements {Declared} */
 export class Client {
@@ -23,7 +24,7 @@ export class Client {
     /** @type {Session | undefined} The latest one, even if it has stopped: its history can still be read. */
     #session;
     /** @type {Failure | undefined} Why no session runs. */
-    #stopped = new Failure("notLoggedIn", "this device is not logged in: call logIn or register");
+    #stopped = notLoggedIn();
     /** @type {Promise<unknown>} */
     #loggingIn = Promise.resolve();
     /** @type {Set<Promise<unknown>>} Messages that are stored, and whose calls have not returned yet. */
@@ -104,15 +105,21 @@ export class Client {
     /** @type {Declared["logOut"]} */
     logOut(options) {
         return this.#changeLogin(async () => {
+            // Another tab may have logged in since.
+            const account = await this.#login.load();
+            if (account && account.token !== this.#session?.account.token) await this.#start(account);
+            // A login that has expired still has its keys.
+            const trust = await this.#session?.database.trust();
+            if (trust?.standing === "listed" && trust.devices.length === 1 && !options?.evenIfLastDevice) {
+                throw new Failure("lastDevice", "this is the account's last device: pass evenIfLastDevice");
+            }
             if (this.#stopped?.kind !== "notLoggedIn") {
                 const { client } = this.#running;
-                if (this.state === "ready" && client.trust.devices.length === 1 && !options?.evenIfLastDevice) {
-                    throw new Failure("lastDevice", "this is the account's last device: pass evenIfLastDevice");
-                }
                 // The server may end the connection before it answers.
                 await this.#do(() => client.logOut()).catch((error) => {
                     if (error.kind !== "notLoggedIn") throw error;
                 });
+                client.stop(codes.removed, "this device has logged out");
             }
             this.#stop(new Failure("notLoggedIn", "this device has logged out"));
             await this.#login.forget();
@@ -297,7 +304,7 @@ export class Client {
     /** @type {Declared["dismiss"]} */
     dismiss(notice) {
         return this.#do(async ({ client }) => {
-            if (notice.type === "deviceAdded") await client.knowDevices();
+            if (notice.type === "deviceAdded") await client.knowDevices(`${notice.device}`);
             else if (notice.type === "databaseRestored") await client.knowRestore();
             else throw new Failure("invalid", "this notice ends with its cause");
         });
@@ -355,7 +362,13 @@ export class Client {
     /** @template T @param {(session: Session) => Promise<T>} act @returns {Promise<T>} */
     async #read(act) {
         if (!this.#session || this.#stopped?.kind === "closed") throw this.#stopped;
-        return act(this.#session).catch((error) => Promise.reject(failureOf(error)));
+        const session = this.#session;
+        try {
+            if (this.#stopped) await session.removeEnded();
+            return await act(session);
+        } catch (error) {
+            throw failureOf(error);
+        }
     }
 
     /** @param {number} waitMs @param {string} problem @param {() => boolean | Promise<boolean>} isDone */
@@ -406,7 +419,7 @@ export class Client {
                 const key = await this.#do(() => this.#events.until(() => this.#running.database.firstInInbox()));
                 const message = await this.message(key);
                 if (message) yield message;
-                await this.#read(({ database }) => database.takeFromInbox(key));
+                await this.#read(({ database }) => database.takeFromInbox(key, message?.body.type === "unreadable"));
             }
         } catch (error) {
             if (!this.#closing) throw error;
@@ -445,7 +458,8 @@ export class Client {
         if (account.token) await session.start();
         if (this.#stopped?.kind === "closed") return session.end();
         this.#session = session;
-        if (account.token) this.#stopped = undefined;
+        this.#stopped = account.token ? undefined : notLoggedIn();
+        await session.removeEnded();
     }
 
     /** @param {Account} account @param {number} code @param {string} text */

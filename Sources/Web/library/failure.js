@@ -8,7 +8,7 @@ const kinds = {
     WRONG_CREDENTIALS: "wrongCredentials", SIGN_ON_FAILED: "wrongCredentials", NAME_TAKEN: "nameTaken",
     TOO_MANY_DEVICES: "tooManyDevices", WRONG_CODE: "wrongLinkCode", BAD_CODE: "wrongLinkCode", LOGGED_OUT: "closed",
     BODY_TOO_LARGE: "invalid", NOT_AN_ADMIN: "invalid", OFFLINE: "unreachable", FILE_DAMAGED: "transferFailed",
-    FILE_ASKED: "transferFailed", FILE_WANTED: "transferFailed",
+    FILE_ASKED: "transferFailed", FILE_WANTED: "transferFailed", UNAUTHENTICATED: "notLoggedIn",
 };
 
 /** @implements {Declared} */

@@ -53,10 +53,13 @@ export class Session {
 
     /** @returns {Promise<void>} Without it, only the history can be read. */
     async start() {
-        const { place: { name, locks, socket }, origin, login } = this.#owner;
+        const { place: { store, name, locks, socket }, origin, login } = this.#owner;
         this.client = await openClient({
-            ...this.account, name, locks, socket, api: this.api, database: this.database,
-            node: origin.replace(/^http/, "ws"), account: () => login.load(),
+            ...this.account, name, locks, socket, api: this.api, node: origin.replace(/^http/, "ws"),
+            // `end` closes this one, so that work on its way writes nothing behind a logout.
+            database: new AppDatabase(store, this.account),
+            // Another account would have the same database, so a tab leads only with the stored token.
+            account: async () => ({ ...this.account, token: (await login.load())?.token ?? "" }),
             tell: (event) => this.#enqueue(() => this.#take(event)),
         });
         this.client.greet();
@@ -80,6 +83,12 @@ export class Session {
     watch(conversations) {
         this.#watched = conversations;
         this.client.watch(conversations);
+    }
+
+    /** @returns {Promise<void>} The leader does this only from its third second on, and only during a login. */
+    async removeEnded() {
+        const change = this.database.removeEnded(Date.now());
+        await (this.client && !this.#isEnded ? this.client.share(change) : change);
     }
 
     end() {

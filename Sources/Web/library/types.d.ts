@@ -27,9 +27,12 @@ export interface RoostClient {
     readonly inbox: AsyncIterable<Message>;
 
     register(account: PasswordLogin & { invitation?: string }): Promise<void>;
-    /** Keeps the directory's device if it can. With a password, a device that is logged in needs no network. */
+    /** Keeps the directory's device if it can. A device that is logged in checks no password, and needs no network. */
     logIn(login: PasswordLogin | AppLogin): Promise<void>;
-    /** Removes this device from the account, and deletes its keys and its history. */
+    /**
+     * Removes this device from the account, and deletes its keys and its history. In the state `loggedOut` it only
+     * deletes them: the account may still list the device.
+     */
     logOut(options?: { evenIfLastDevice?: boolean }): Promise<void>;
     /** Returns the code for `linkDevice` on another device of the account. */
     startLinking(): Promise<string>;
@@ -96,7 +99,10 @@ export interface AppLogin {
 export interface SendOptions {
     to: string;
     replyingTo?: number;
-    /** For 30 days, a second call with this key sends nothing, and returns the first message. */
+    /**
+     * For 30 days, a second call with this key sends nothing. It returns the first message, or throws `unknownMessage`
+     * if that has disappeared. A call that throws `outboxFull` does not use its key up.
+     */
     key?: string;
 }
 

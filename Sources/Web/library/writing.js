@@ -1,5 +1,6 @@
 import { mayChange } from "../encryption/content.js";
 import { uploadFile } from "../files/upload.js";
+import { isTaken } from "./app-database.js";
 import { checkedName, Failure, requireTexts } from "./failure.js";
 
 // Turns an app's calls into the drafts of the page's client. What is wrong is refused here, before it is stored.
@@ -30,7 +31,7 @@ export async function write(session, content, { to, replyingTo, key, name }) {
     requireTexts({ ...(content instanceof Blob ? { name } : { text: content }), ...(key !== undefined && { key }) });
     if (key && key.length > keyLengthMax) throw new Failure("invalid", `a key has at most ${keyLengthMax} characters`);
     const mark = key ? `key ${key}` : crypto.randomUUID();
-    if (key && await database.marked(mark)) return mark;
+    if (key && isTaken(await database.marked(mark))) return mark;
     const answered = replyingTo === undefined ? undefined : await database.entryAt(Number(replyingTo) || 0);
     if (answered && answered.chat !== to) throw new Failure("invalid", "a reply must stay in its conversation");
     const lifetimeS = (await database.chat(to))?.lifetimeS;

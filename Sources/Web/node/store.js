@@ -8,6 +8,8 @@ import { readValue, writeValue } from "./values.js";
 
 /** @typedef {import("./tables.js").Row} Row */
 
+const tidyingPauseMs = 1000;
+
 /** @param {string} directory @returns {Promise<IDBDatabase>} */
 export async function openStore(directory, version = steps.length) {
     const tables = new Tables(directory);
@@ -36,6 +38,8 @@ class Store {
     #last = Promise.resolve();
     /** @type {Promise<void> | undefined} */
     #closing;
+    /** @type {any} A timer of Node. */
+    #tidying;
     #tables;
 
     /** @param {Tables} tables */
@@ -48,11 +52,16 @@ class Store {
         if (this.#closing) throw new DOMException("the store is closed", "InvalidStateError");
         const transaction = new Transaction(this.#tables);
         this.#last = this.#last.then(() => transaction.run(mode === "readwrite" && options?.durability !== "relaxed"));
+        this.#tidying ??= /** @type {any} */ (setTimeout(() => {
+            this.#tidying = undefined;
+            this.#last = this.#last.then(() => this.#tables.tidy());
+        }, tidyingPauseMs)).unref();
         return transaction;
     }
 
     /** @returns {Promise<void>} The transactions that have begun end first. */
     close() {
+        clearTimeout(this.#tidying);
         this.#closing ??= this.#last.then(() => this.#tables.close());
         return this.#closing;
     }
@@ -83,6 +92,8 @@ class Transaction {
     /** @type {"waiting" | "running" | "ended"} */
     #phase = "waiting";
     #isCommitting = false;
+    /** A process may exit right after a logout. */
+    hasCleared = false;
 
     /** @param {Tables} tables */
     constructor(tables) {
@@ -131,7 +142,6 @@ class Transaction {
     async run(isSynced) {
         if (this.#phase === "ended") return;
         try {
-            this.tables.tidy();
             this.tables.begin(isSynced);
             this.#phase = "running";
             this.#serve();
@@ -139,6 +149,7 @@ class Transaction {
             await new Promise((resolve) => /** @type {any} */ (globalThis).setImmediate(resolve));
             if (this.#phase !== "running") return;
             this.tables.commit();
+            if (this.hasCleared) this.tables.tidy();
             this.#phase = "ended";
         } catch (error) {
             return this.#fail(error);
@@ -253,6 +264,7 @@ class ObjectStore {
 
     /** @returns {Request} */
     clear() {
+        this.transaction.hasCleared = true;
         return this.transaction.request(() => this.#tables.delete(this.#source.store, boundsOf(undefined)));
     }
 

@@ -18,13 +18,11 @@ const tables = `
         store TEXT, name TEXT, place BLOB, key BLOB, PRIMARY KEY (store, name, place, key)) WITHOUT ROWID;
     CREATE INDEX IF NOT EXISTS places_by_key ON places (store, key);`;
 const busyCode = 5;
-const checkpointPauseMs = 1000;
 
 /** The stores and indexes of one directory, in one file of SQLite. The system ends its lock with the process. */
 export class Tables {
     /** @type {Map<string, any>} */
     #statements = new Map();
-    #checkpointMs = 0;
     #sqlite;
 
     /** @param {string} directory */
@@ -61,9 +59,11 @@ export class Tables {
 
     /** Empties the write-ahead log, which still has what was deleted. Call it between transactions. */
     tidy() {
-        if (performance.now() < this.#checkpointMs + checkpointPauseMs) return;
-        this.#checkpointMs = performance.now();
-        this.#sqlite.exec("PRAGMA wal_checkpoint(TRUNCATE)");
+        try {
+            this.#sqlite.exec("PRAGMA wal_checkpoint(TRUNCATE)");
+        } catch {
+            // The disk is full. Nothing is lost, and the next transaction brings another try.
+        }
     }
 
     rollBack() {

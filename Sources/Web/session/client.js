@@ -39,15 +39,15 @@ import { joinTabs } from "./tabs.js";
  * @param {LockManager} [options.locks]
  */
 export async function openClient(options) {
-    const { user, device, token, node, tell, socket, api = new Api(token) } = options;
+    const { user, device, token, node, tell, socket, api = new Api(token), takesOver, locks } = options;
     const database = options.database ?? await Database.open(options);
     /** @type {import("../device/trust.js").Trust | undefined} */
     let told;
     /** Events wait until the caller has the client. */
     let early = /** @type {Event[] | undefined} */ ([]);
     const tabs = joinTabs({
-        name: `roost ${user}`,
-        ...options,
+        name: options.name ?? `roost ${user}`,
+        takesOver, locks,
         tell(event) {
             if (event.type === "trust") told = event.trust;
             if (early) early.push(event);

@@ -124,9 +124,10 @@ export class Commands {
         else await this.#api.delete("sessions");
     }
 
-    /** The person has looked at the new devices of the account. */
-    knowDevices() {
-        return this.#do((state) => state.changeSelf({ newDevices: state.self.newDevices.filter(isRecoveryCode) }));
+    /** @param {string} [only] The person has looked at the new devices of the account, or at this one. */
+    knowDevices(only) {
+        const stays = (/** @type {string} */ id) => (only ? id !== only : isRecoveryCode(id));
+        return this.#do((state) => state.changeSelf({ newDevices: state.self.newDevices.filter(stays) }));
     }
 
     /** @param {string} knownCode The person says that this recovery code is theirs. */

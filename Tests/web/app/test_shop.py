@@ -11,12 +11,27 @@ pytestmark = pytest.mark.needs("nodejs", "chromium", "chromium-headless-shell")
 SHOP = ROOT / "Sources/Samples/shop"
 # Returns whether each private key can be read.
 KEYS = """async () => {
-    const request = indexedDB.open("roost app: shop C-1041");
+    const request = indexedDB.open(`roost app: shop ${(await (await fetch("/chat")).json()).user}`);
     await new Promise((resolve) => request.onsuccess = resolve);
     const own = request.result.transaction("records").objectStore("records").get("own");
     await new Promise((resolve) => own.onsuccess = resolve);
     request.result.close();
     return [own.result.signingKey.extractable, own.result.agreementKey.extractable];
+}"""
+# Three clients of one directory stand for tabs. One that was opened before the login logs out.
+LOGOUT = """async () => {
+    const { library, node, token } = await (await fetch("/chat?as=seller")).json();
+    const { RoostClient } = await import(library);
+    const open = () => RoostClient.open({ directory: "shared", node });
+    const [early, leader] = [await open(), await open()];
+    await leader.logIn({ token });
+    const other = await open();
+    const ends = [leader, other].map(async (client) => {
+        for await (const _ of client.events) if (client.state === "loggedOut") break;
+    });
+    await early.logOut();
+    await Promise.race([Promise.all(ends), new Promise((resolve) => setTimeout(resolve, 60_000))]);
+    return [leader.state, other.state, (await open()).user ?? null];
 }"""
 
 
@@ -63,5 +78,6 @@ def test_buyer_and_seller_talk_about_an_order(world_of, start_cluster, port, tmp
     seller.see("li", "Ada: make it twelve")
     seller.see("li", "[newIdentity]")
     buyer.see("[role=status]", "has ended in this browser")
+    assert phone.page.evaluate(LOGOUT) == ["loggedOut", "loggedOut", None]
     stored = b"".join(path.read_bytes() for path in world.nodes[0].folder.rglob("*") if path.is_file())
     assert stored and b"laid today" not in stored

@@ -30,4 +30,13 @@ same((await ben.inbox[Symbol.asyncIterator]().next()).value.body,
     { type: "file", name: "eggs.txt", size: 8, mediaType: "" });
 same(await ben.flush({ timeoutMs: 0 }).catch(({ kind }) => kind), "unreachable");
 await ben.close();
+
+// A message whose time has ended since the last run is not shown.
+const later = await openStore(directory);
+await new Database(later, { user: "ben", device: "" })
+    .change((changes) => changes.amend(messages[0].id, { endsAtMs: 1 }));
+await later.close();
+const again = await RoostClient.open({ directory, node });
+same((await again.messages("ada")).map(({ text }) => text), ["answered", "still waits"]);
+await again.close();
 console.log("done");

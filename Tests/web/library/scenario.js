@@ -95,6 +95,7 @@ const files = () => readdirSync("ben").map((/** @type {string} */ name) => `ben/
 same(files().map((/** @type {string} */ file) => statSync(file).mode & 0o777), [0o600, 0o600]);
 await ada.delete(secret.id);
 await until(async () => (await ben.message(shown.id))?.body.type === "deleted");
+await until(() => heard.some((event) => event.type === "changed" && event.message.body.type === "deleted"));
 // A process that closes a file loses its lock on it, so another one reads.
 const { spawnSync } = await import("node:child_process");
 same(spawnSync("grep", ["-q", "dinner at nine", ...files()]).status, 0);
@@ -141,7 +142,26 @@ await tablet.waitUntilLinked();
 await tablet.send("from the tablet", { to: "ben" });
 same((await sees(ben, "ada", "from the tablet")).isOwn, false);
 same((await sees(ada, "ben", "from the tablet")).isOwn, true);
+
+// The tablet has linked neither of these, and looks at each by itself.
+const added = () => tablet.notices().filter(({ type }) => type === "deviceAdded");
+for (const notice of added()) await tablet.dismiss(notice);
+const more = await Promise.all(["watch", "laptop"].map((directory) => RoostClient.open({ directory, node })));
+for (const device of more) {
+    await device.logIn({ name: "ada", password });
+    await ada.linkDevice({ code: await device.startLinking() });
+    await device.waitUntilLinked();
+}
+const [seen, unseen] = await until(() => (added().length === 2 ? added() : undefined));
+await tablet.dismiss(seen);
+same(added(), [unseen]);
+await fails("invalid", tablet.dismiss({ type: "linkForged" }));
+await Promise.all(more.map((device) => device.close()));
+
+const findOnTablet = () => spawnSync("grep", ["-rqE", "from the tablet|signingKey", "tablet"]).status;
+same(findOnTablet(), 0);
 await tablet.logOut();
+same(findOnTablet(), 1);
 same([tablet.state, tablet.user], ["loggedOut", undefined]);
 
 // A new identity removes the first device, which keeps its history.
@@ -156,7 +176,7 @@ await sees(ben, "ada", "a new phone");
 same((await ben.messages("ada")).filter(({ note }) => note === "newIdentity").length, 1);
 
 // A group that no member has signed waits for trust, and a stranger who must ask for an answer.
-/** @param {string} method @param {string} path @param {object} body @returns {Promise<any>} */
+/** @param {string} method @param {string} path @param {object | undefined} body @returns {Promise<any>} */
 const ask = async (method, path, body, token = "") => (await fetch(`${node}/v1/${path}`,
     { method, body: JSON.stringify(body), headers: token ? { Authorization: `Bearer ${token}` } : {} })).json();
 const { token } = await ask("POST", "sessions", { name: "ben", password });
@@ -173,6 +193,13 @@ await cleo.send("may I?", { to: "ben" });
 await until(() => asked.some((event) => event.type === "request" && event.from === "cleo"));
 await ben.accept("cleo");
 await sees(ben, "cleo", "may I?");
+const dora = await person("dora");
+await dora.send("cheap eggs", { to: "ben" });
+await until(() => asked.some((event) => event.type === "request" && event.from === "dora"));
+const requests = async () => (await ask("GET", "requests", undefined, token)).messages.length;
+same(await requests(), 1);
+await ben.decline("dora");
+same([await requests(), await ben.messages("dora")], [0, []]);
 
 // A device whose token is refused gets a new one, and keeps its keys.
 await cleo.close();
@@ -187,5 +214,5 @@ await sees(ben, "cleo", "still me");
 same((await ben.messages("cleo")).map(({ text }) => text), ["may I?", "still me"]);
 
 // Nothing keeps the process alive after this.
-await Promise.all([ada, ben, again, tablet].map((client) => client.close()));
+await Promise.all([ada, ben, again, tablet, dora].map((client) => client.close()));
 console.log("done");

@@ -7,7 +7,9 @@ import { readValue, writeValue } from "../../../Sources/Web/node/values.js";
 import { compareBytes } from "../../../Sources/Web/encryption/bytes.js";
 import { signingKey } from "../../../Sources/Web/encryption/primitives.js";
 import { Database } from "../../../Sources/Web/history/database.js";
+import { steps } from "../../../Sources/Web/history/schema.js";
 import { result } from "../../../Sources/Web/history/transaction.js";
+import { AppDatabase } from "../../../Sources/Web/library/app-database.js";
 import { holds, runTests, same, test } from "../suite.js";
 
 /** @type {Map<string, { store: IDBDatabase, version: number, connections: any[] }>} */
@@ -84,6 +86,43 @@ test("a transaction that fails leaves nothing, and the next one runs", async () 
     ]);
     same(failures.map(({ status }) => status), ["rejected", "rejected", "fulfilled"]);
     same([...(await database.known()).keys()], ["kept"]);
+});
+
+/** @param {string} user @returns {Promise<AppDatabase>} */
+const appDatabase = async (user) =>
+    new AppDatabase(await connect(user, steps.length), { user, device: "1", token: "" });
+
+test("a key that a full outbox has refused works again, once", async () => {
+    const database = await appDatabase("full");
+    const content = { type: "text", text: "hello" };
+    const add = async () => {
+        await database.addTask({ to: "ben", content }, { to: "ben", body: content, mark: "key 1" });
+        return [...(await database.tasks(0)).keys()];
+    };
+    const [key] = await add();
+    await database.save(new Map(), /** @type {any} */ ([
+        { type: "message", message: { chat: "ben", author: "full", atMs: 1, id: 5, content } },
+        { type: "refused", id: 5, code: "TOO_MANY_UNSENT" }, { type: "done", key }]));
+    same([await add(), await add()], [[key + 1], [key + 1]]);
+});
+
+test("a message that is repaired while the loop has it comes again", async () => {
+    const database = await appDatabase("repaired");
+    const receive = (/** @type {object} */ content) => database.save(new Map(), /** @type {any} */ (
+        [{ type: "message", message: { chat: "ben", author: "ben", atMs: 1, message: "AAAA", content } }]));
+    await receive({ type: "lost" });
+    const key = Number(await database.firstInInbox());
+    await receive({ type: "text", text: "hello" });
+    await database.takeFromInbox(key, true);
+    same([await database.firstInInbox(), (await database.entryAt(key))?.text], [key, "hello"]);
+    await database.takeFromInbox(key, false);
+    same(await database.firstInInbox(), undefined);
+});
+
+test("an ended login writes nothing more", async () => {
+    const database = await appDatabase("ended");
+    database.close();
+    same(await database.addTask({ forget: [] }).catch(({ code }) => code), "LOGGED_OUT");
 });
 
 for (const name of ["claims", "database", "scenarios", "upkeep"]) await import(`../history/${name}.test.js`);

@@ -4,6 +4,7 @@ import contextlib
 import gzip
 import pathlib
 import re
+import secrets
 import shutil
 import subprocess
 
@@ -89,13 +90,46 @@ def test_the_bot_answers_each_message_once_across_kills(app, start_cluster, pers
         node.start()
         ada.enter("last")
         ada.prints("You said: last")
-    assert answers() == ["first", *texts, "last"]
+    # A message that it may not answer does not stop it for good.
+    login = request("POST", f"{node.url}/v1/sessions", {"name": "ada", "password": "correct horse"}).json()["token"]
+    [hens] = request("GET", f"{node.url}/v1/groups", token=login).json()["groups"]
+    request("PATCH", f"{node.url}/v1/groups/{hens['group']}", {"adminsOnly": True}, token=login).ok()
+    with running(app):
+        ada.enter("/to echo", "alone")
+        ada.prints("You said: alone")
+        ada.enter("/to hens", "news", "/to echo", "still")
+        ada.prints("You said: still")
+    assert answers() == ["first", *texts, "last", "alone", "still"]
 
 
 def test_each_call(app, start_cluster):
     [node] = start_cluster(1, slots=8).nodes
     shutil.copy(HERE / "scenario.js", app / "scenario.mjs")
     assert check("node", "--no-warnings", "scenario.mjs", node.url, cwd=app, timeout=3 * PATIENCE) == "done\n"
+
+
+def test_an_expired_app_login_keeps_its_device(app, start_cluster):
+    secret, key = secrets.token_hex(32), app / "app.key"
+    key.touch(0o600)
+    key.write_text(secret)
+    [node] = start_cluster(1, slots=8, options=["--app-login-issuer", "shop", "--app-login-keys", str(key)]).nodes
+    shutil.copy(HERE / "app-login.js", app / "app-login.mjs")
+
+    def step(name):
+        assert check("node", "--no-warnings", "app-login.mjs", node.url, secret, name, cwd=app,
+                     timeout=PATIENCE) == "done\n"
+
+    step("first")
+    command = node.command
+    # Logins expire only in a cluster with a provider. Nobody signs on, so the node's own address will do.
+    limit = ["--oidc-issuer", node.url, "--oidc-client-id", "roost", "--oidc-client-secret", str(key),
+             "--oidc-login-seconds", "1"]
+    for name, options in [("expired", limit), ("renewed", [])]:
+        node.kill()
+        node.command = [*command, *options]
+        node.start()
+        node.wait_until_ready()
+        step(name)
 
 
 def test_the_history_has_the_same_rules_on_sqlite(release, tmp_path):
