@@ -13,9 +13,9 @@ def shared_stage(roost, port):
 
 @pytest.fixture
 def stage(shared_stage):
-    """A ready node, also if the test before has killed it."""
+    """The test may kill the node."""
+    yield shared_stage
     shared_stage.revive()
-    return shared_stage
 
 
 @pytest.fixture(scope="module")

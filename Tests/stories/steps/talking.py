@@ -80,11 +80,14 @@ class WriteAsBot(Write):
         device, chat = world.device(self.name), world.address(self.chat)
         text, site = world.model.text(self.name, self.chat), world.sites[device.region]
         device.quit()
+        # A hook stays with the holder that its name had at first. So it is new, and is used before keys are fetched.
+        for secrets in (world.folder / device.name).glob("roost/*/bot.json"):
+            secrets.unlink()
         login = "--user", device.user, "--node", site.node.url
         with Gateway(world.command(device=device.name), world.folder / "gateway.txt", site.port + 35, login) as bot:
             bot.start("--hook", chat)
-            bot.insist("sendMessage", chat_id=chat, text=text)
             request("POST", bot.hooks[chat], f"{text}_alert".encode()).ok()
+            bot.insist("sendMessage", chat_id=chat, text=text)
         device.earlier_output += bot.log.read_text()
 
     def note(self, model):
