@@ -191,6 +191,8 @@ def test_secrets_last_until_they_are_replaced(stage, bot, hook):
     for old in hooks.values():
         refusal(request("POST", old, b"old secret"), 404)
     assert bot.token.split(":")[0] == token.split(":")[0]
+    bot.restart("--hook", "ops", "--new-secrets")
+    assert "@ann" not in stage.run("robot", "bot", "secrets").stdout
 
 
 @pytest.mark.parametrize(("options", "code", "advice"), [

@@ -42,7 +42,7 @@ def test_every_swift_test_is_in_a_known_target():
 @pytest.mark.parametrize("path, names", [
     ("README.md", set()),
     ("Sources/Docs/Run/Push.md", set()),
-    ("Sources/Web/screens/house.js", {"browser"}),
+    ("Sources/Web/screens/house.js", {"browser", "javascript"}),
     ("cluster/packaging/compose.yaml", {"package"}),
     ("Tests/push/test_push.py", {"push"}),
     ("Sources/Server/Machines/RoostNode/Gateway/GatewayMachine.swift", {"swift", "seeds", "story", "warnings"}),

@@ -195,7 +195,7 @@ def bot(_options, _authority, boot):
         page = (nodes.ROOT / "Sources/Docs/Apps/Bots.md").read_text().replace("sudo ", "env ")
         [commands] = [block for block in page.split("```")[1::2] if "enable --now roost-bot@" in block]
         commands = commands.replace(f"https://{DOMAIN}", "http://127.0.0.1:7400 --listen 0.0.0.0:8081")
-        *start, show = commands.replace("--hook ops", "--hook @early").strip().splitlines()
+        *start, show = commands.replace("--hook @bob", "--hook @early").strip().splitlines()
         host.run("\n".join(start))
         secret = wait_for("the hook", lambda: re.search(r"/hooks/(\S+)", host.run(show, status=None)), pause=0.5)[1]
         alert("first alert")

@@ -13,7 +13,7 @@ struct BotCommand: ParsableCommand {
             discussion: """
                 The gateway has the account's keys, so run it on your own machine. It prints its address and token:
 
-                  ROOST_PASSWORD=… roost bot serve --user robot --register --hook ops
+                  ROOST_PASSWORD=… roost bot serve --user robot --register --hook @bob
                   curl "http://127.0.0.1:8081/bot$TOKEN/sendMessage" -d chat_id=@bob -d text=hello
                   curl "http://127.0.0.1:8081/hooks/$SECRET" -d "backup done"
 
@@ -28,7 +28,7 @@ struct BotCommand: ParsableCommand {
                 "Take alerts for a group's name or id, or for @NAME. Repeat the option for more.", valueName: "name"))
         var hook: [String] = []
 
-        @Flag(help: "Replace the token and the secrets of all hooks.")
+        @Flag(help: "Replace the token and the secrets of the hooks. Forget the hooks that are not named.")
         var newSecrets: Bool = false
 
         @Flag(help: "Print no secret, as for a log. `roost bot secrets` prints them.")

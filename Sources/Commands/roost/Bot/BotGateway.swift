@@ -14,7 +14,8 @@ struct BotGateway: Sendable {
         try await BotUpdates.keep(on: client)
         var secrets: BotSecrets = BotSecrets(id: try await BotRecords.number(of: user, on: client))
         if let stored = try BotSecrets(in: directory) {
-            if renewingSecrets { secrets.hooks = stored.hooks.map(\.renewed) } else { secrets = stored }
+            secrets.hooks = stored.hooks.filter { hooks.contains($0.name) }.map(\.renewed)
+            if !renewingSecrets { secrets = stored }
         }
         for name in hooks where !secrets.hooks.contains(where: { $0.name == name }) {
             let chat: String = try await conversation(named: name)
