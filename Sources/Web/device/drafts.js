@@ -1,5 +1,6 @@
 import { isRecoveryCode } from "../encryption/chain.js";
-import { contentBytesMax, isControl, readContent, writeContent } from "../encryption/content.js";
+import { contentBytesMax, isControl, lifetimeOf, readContent, writeContent } from "../encryption/content.js";
+import { lifetimeWhileWaiting } from "../history/lifetimes.js";
 import { isGroup } from "./state.js";
 
 // Messages that wait to be encrypted.
@@ -27,6 +28,51 @@ export function write(state, to, content, options) {
     const seeded = isControl(content.type) ? {} : { seed: { key: state.random.bytes(32) } };
     state.drafts.set(id, { ...options, ...seeded, id, to, json });
     return id;
+}
+
+/**
+ * Whether it is a text or a file that was never encrypted. A note, such as the wish to erase a chat, must stay.
+ *
+ * @param {Draft} draft
+ */
+export function followsLifetime({ json, posted, turn, seed, only, isAnnouncement, isReport }) {
+    if (posted || turn || seed?.view || only || isAnnouncement || isReport) return false;
+    const content = readContent(json);
+    return lifetimeOf(content) !== undefined && !content.note;
+}
+
+/**
+ * Lets drafts follow a lifetime that their author did not know yet.
+ *
+ * @param {State} state
+ * @param {Draft[]} drafts Oldest first.
+ * @param {Pick<import("../history/database.js").Database, "chat" | "writtenAtMs">} history
+ */
+export async function renewLifetimes(state, drafts, history) {
+    // A change that waits here will be the latest one, and the messages behind it follow it already.
+    const changedHere = new Set();
+    for (const draft of drafts) {
+        const { id, to } = draft;
+        if (draft.isAnnouncement || draft.isReport || changedHere.has(to)) continue;
+        const content = readContent(draft.json);
+        if (content.type === "lifetime") changedHere.add(to);
+        if (!followsLifetime(draft)) continue;
+        const [chat, oldS] = [await history.chat(to), content.lifetimeS ?? 0];
+        if (chat?.lifetimeS === oldS) continue;
+        // A draft of this step has no entry yet. An older one may have lost its own.
+        const writtenAtMs = await history.writtenAtMs(id) ?? (id >= state.nowMs ? Infinity : 0);
+        const newS = lifetimeWhileWaiting(chat, oldS, writtenAtMs);
+        if (newS === oldS) continue;
+        const fields = { lifetimeS: newS || undefined };
+        const json = writeContent({ ...content, ...fields });
+        if (json.length > contentBytesMax) {
+            refuse(state, id, "BODY_TOO_LARGE");
+            continue;
+        }
+        // A seed must never seal two contents, and a database from a backup may have sealed the old one.
+        state.drafts.change(id, { json, seed: { key: state.random.bytes(32) } });
+        state.updates.push({ type: "progress", id, fields });
+    }
 }
 
 /** @param {State} state @param {string} user Two ticks speak for one device, which may have been removed since. */

@@ -5,7 +5,7 @@ import { isRenewalDue } from "../encryption/sessions.js";
 import { compareChains } from "../encryption/views.js";
 import { ticks } from "../history/ticks.js";
 import { admit, keepCopy } from "./copies.js";
-import { dropNeedless, refuse, write } from "./drafts.js";
+import { dropNeedless, followsLifetime, refuse, write } from "./drafts.js";
 import { fetchKeys, isFresh, needKeys } from "./fetching.js";
 import { isUnchecked, meet } from "./going-back.js";
 import { awaitEcho } from "./reports.js";
@@ -87,6 +87,7 @@ export async function sealDrafts(state, isPaused, post) {
         const queue = `${draft.to} ${!draft.only}`;
         // The deletions of the backlog reach the copies one step after it.
         if (draft.turn === "again" && state.link.drainedAtMs === state.nowMs) waiting.add(queue);
+        if (state.link.awaitsBacklog && !waiting.has(queue) && followsLifetime(draft)) waiting.add(queue);
         if (waiting.has(queue)) continue;
         const sealed = await (isGroup(draft.to) ? sealForGroup : sealForPerson)(state, draft);
         if (!sealed) {

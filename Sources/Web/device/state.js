@@ -179,6 +179,8 @@ export class Link {
     unchecked = /** @type {string[]} */ ([]);
     /** @type {number | undefined} */
     drainedAtMs;
+    /** Texts and files wait, and what is behind them: the backlog may change their lifetime. */
+    awaitsBacklog = false;
     /** The accounts and groups that were requested, and whether the answer on its way may be too old. */
     fetching = /** @type {Map<string, boolean>} */ (new Map());
     /** The chains that are read again from their start, as far as they have arrived. */

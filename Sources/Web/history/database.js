@@ -167,6 +167,11 @@ export class Database {
         ]);
     }
 
+    /** @param {number} id Of a draft. @returns {Promise<number | undefined>} */
+    async writtenAtMs(id) {
+        return (await this.read("entries", (entries) => result(entries.index("id").get(id))))?.atMs;
+    }
+
     // For the backup and the files
 
     /** @returns {AsyncGenerator<Entry>} Oldest first, in short transactions. */
@@ -300,6 +305,11 @@ export class Database {
                 await changes.expire(entry);
             }
         });
+    }
+
+    /** @param {string} name @returns {Promise<Chat | undefined>} */
+    chat(name) {
+        return this.read("chats", (chats) => result(chats.get(name)));
     }
 
     /** @returns {Promise<Chat[]>} */

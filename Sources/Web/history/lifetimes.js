@@ -23,6 +23,21 @@ export function setLifetime(chat, lifetimeS, atMs, id) {
 }
 
 /**
+ * The lifetime for a message that still waits. A change from elsewhere holds if the message was written after it. For
+ * an earlier message it holds only if it shortens the lifetime: the author has relied on that one.
+ *
+ * @param {Chat | undefined} chat
+ * @param {number} oldS
+ * @param {number} writtenAtMs
+ */
+export function lifetimeWhileWaiting(chat, oldS, writtenAtMs) {
+    if (!chat || chat.isLifetimeLocal) return oldS;
+    const { lifetimeS, lifetimeAtMs } = chat;
+    const isEarlier = lifetimeAtMs !== undefined && lifetimeAtMs <= writtenAtMs;
+    return isEarlier || (lifetimeS || Infinity) < (oldS || Infinity) ? lifetimeS : oldS;
+}
+
+/**
  * The contents that tell the lifetimes of these conversations.
  *
  * @param {Chat[]} all

@@ -76,11 +76,6 @@ export class AppDatabase extends Database {
         return { ...changed, announced };
     }
 
-    /** @param {string} name @returns {Promise<import("../history/store.js").Chat | undefined>} */
-    chat(name) {
-        return this.read("chats", (chats) => result(chats.get(name)));
-    }
-
     /** @param {number} key @returns {Promise<Entry | undefined>} */
     entryAt(key) {
         return this.read("entries", (entries) => result(entries.get(key)));

@@ -187,6 +187,7 @@ export type Notice =
     | { readonly type: "hasNoKeys"; readonly user: string }
     /** No member has added these people, so they cannot read the group. */
     | { readonly type: "strangers"; readonly group: string; readonly users: readonly string[] }
+    /** A device or a recovery code was added to this account, and can read its chats. */
     | { readonly type: "deviceAdded"; readonly device: string }
     | { readonly type: "linkForged" | "databaseRestored" };
 

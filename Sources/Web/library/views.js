@@ -54,11 +54,13 @@ function bodyOf({ type, file, event }) {
  * @param {Trust} trust
  * @returns {{ notice: Notice, shown?: string }[]}
  */
-export function noticesOf({ held, waiting = [], unconfirmed, strangers, newDevices, standing, isRestoreNew }) {
+export function noticesOf(trust) {
+    const { held, waiting = [], unconfirmed, strangers, newDevices, code, isCodeNew, standing, isRestoreNew } = trust;
     /** @type {Notice[]} */
     const others = [];
     for (const [group, users] of strangers) others.push({ type: "strangers", group, users });
     for (const device of newDevices) others.push({ type: "deviceAdded", device });
+    if (code && isCodeNew) others.push({ type: "deviceAdded", device: code });
     if (standing === "forged") others.push({ type: "linkForged" });
     if (isRestoreNew) others.push({ type: "databaseRestored" });
     /** @param {[string, string]} reason @returns {{ notice: Notice, shown?: string }} */

@@ -34,7 +34,7 @@ export async function write(session, content, { to, replyingTo, key, name }) {
     if (key && isTaken(await database.marked(mark))) return mark;
     const answered = replyingTo === undefined ? undefined : await database.entryAt(Number(replyingTo) || 0);
     if (answered && answered.chat !== to) throw new Failure("invalid", "a reply must stay in its conversation");
-    const lifetimeS = (await database.chat(to))?.lifetimeS;
+    const lifetimeS = content instanceof Blob ? await client.uploadLifetimeS(to) : (await database.chat(to))?.lifetimeS;
     /** @type {Draft["body"]} */
     const body = typeof content === "string" ? { text: content }
         : { text: "", file: { ...await uploadFile(api, content, { lifetimeS }), name, mediaType: content.type } };

@@ -120,6 +120,12 @@ export async function openClient(options) {
             await database.addTask({ to, content }, draft);
             tabs.send({ tasks: true, hurry: true });
         },
+        /** @param {string} to The nodes keep a file by the lifetime of its message, which the backlog may change. */
+        async uploadLifetimeS(to) {
+            // The wait has a limit, and a leader of release 0.7 lacks it. The known lifetime must then do.
+            await commands.awaitBacklog().catch(() => {});
+            return (await database.chat(to))?.lifetimeS;
+        },
         /** @param {string} to @param {import("../encryption/content.js").Content} content A signal of a call. */
         async signal(to, content) {
             // An invalid content must fail here, not in the tab with the keys.

@@ -71,6 +71,12 @@ export class Commands {
         await this.#connection.until(({ link }) => link.drainedAtMs);
     }
 
+    /** Resolves when texts and files no longer wait for the backlog, or no node can be reached. */
+    async awaitBacklog() {
+        const connection = this.#connection;
+        await connection.until(({ link }) => connection.isOffline || (link.isOnline && !link.awaitsBacklog));
+    }
+
     settleClaims() {
         return (this.#settling = this.#settling.then(async () => {
             if (!this.#history || !await this.#history.database.hasChores("claim")) return;

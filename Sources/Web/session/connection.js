@@ -38,11 +38,12 @@ export class Connection {
      * @param {(action: Action) => void} options.tell Gets every action that concerns the person.
      * @param {(welcome: any) => unknown} [options.prepare] Runs in the step of a `welcome`, before the device gets it.
      *     If it returns `false`, the device gets nothing, and connects again.
+     * @param {() => unknown} [options.begin] Runs first in each step, when the store has all that the device knows.
      * @param {typeof WebSocket} [options.socket]
      * @param {() => number} [options.now]
      */
-    constructor({ device, save, api, node, tell, prepare, socket = WebSocket, now = Date.now }) {
-        this.#options = { device, save, api, node, tell, prepare, socket, now };
+    constructor({ device, save, api, node, tell, prepare, begin, socket = WebSocket, now = Date.now }) {
+        this.#options = { device, save, api, node, tell, prepare, begin, socket, now };
     }
 
     /** Connects, and again whenever the connection is lost. */
@@ -59,6 +60,11 @@ export class Connection {
             this.#socket = null;
             this.tell((session, nowMs) => session.disconnected(code, reason, nowMs));
         };
+    }
+
+    /** Whether it waits for the next attempt. */
+    get isOffline() {
+        return this.#retry !== undefined;
     }
 
     /** Connects now if it waits for the next attempt. */
@@ -157,11 +163,12 @@ export class Connection {
     }
 
     async #run() {
-        const { device, save, tell, now } = this.#options;
+        const { device, save, tell, begin, now } = this.#options;
         try {
             // The events that arrive during a step share the next transaction.
             while (this.#events.length > 0) {
                 device.begin(now());
+                await begin?.();
                 for (const event of this.#events.splice(0)) await event(device);
                 const { records, updates, actions } = await device.end();
                 if (!this.#isClosed && records.size + updates.length > 0) await save(records, updates);

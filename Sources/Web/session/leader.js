@@ -1,5 +1,6 @@
 import { followBlocks, noteBlock, tellBlocks } from "../device/blocks.js";
 import { Device } from "../device/device.js";
+import { renewLifetimes } from "../device/drafts.js";
 import { forget } from "../device/repair.js";
 import { addToReport, readLimits } from "../device/reports.js";
 import { compose } from "../device/sending.js";
@@ -14,6 +15,9 @@ import { ReaderCheck } from "./readers.js";
 const endingPauseMs = 2000;
 /** How often to repeat a question about an account or the logins that got no answer. */
 const askingPauseMs = 30_000;
+/** The backlog is not complete while the keys of one sender are missing. That must not stop messages to others. */
+const backlogSilenceMaxMs = 5000;
+const backlogMaxMs = 20_000;
 
 /**
  * Holds the keys and the connection, for all tabs.
@@ -62,9 +66,21 @@ export async function lead({ account, database, api, node, share, term, socket }
     };
     const connection = new Connection({
         device, api, node, socket,
+        // While a draft waits, the device makes a step each second.
+        async begin() {
+            const { state, state: { link } } = device;
+            const isArriving = link.drainedAtMs === undefined && state.isRecent("backlog", backlogMaxMs)
+                && state.isRecent("backlog news", backlogSilenceMaxMs);
+            if (!link.awaitsBacklog || isArriving) return;
+            link.awaitsBacklog = false;
+            await renewLifetimes(state, state.drafts.all, database);
+        },
         async prepare(welcome) {
             logins = undefined;
-            const { isListed, self: { unlistedAtMs = device.state.nowMs } } = device.state;
+            const { link, nowMs } = device.state;
+            link.awaitsBacklog = true;
+            link.times.set("backlog", nowMs).set("backlog news", nowMs);
+            const { isListed, self: { unlistedAtMs = nowMs } } = device.state;
             if (!isListed) device.state.changeSelf({ unlistedAtMs });
             const { lostMs = [], restores: known = [] } = device.state.self;
             const ends = [0, lostMs[1], ...known.map(({ restoredAtMs }) => restoredAtMs)];
@@ -79,6 +95,8 @@ export async function lead({ account, database, api, node, share, term, socket }
         },
         tell(action) {
             if (action.type === "drained") {
+                // The drafts need not wait for the next second.
+                connection.do(() => {});
                 failed.splice(0).forEach(transfer);
                 void readers.ask();
                 void commands.settleClaims();
@@ -97,7 +115,10 @@ export async function lead({ account, database, api, node, share, term, socket }
             // A leader that has slept through its replacement is refused by the database and by the node.
             database.isReplaced().catch(() => false).then((isReplaced) => (isReplaced ? term.end() : share(action)));
         },
-        save: async (records, updates) => report(await database.save(records, updates)),
+        async save(records, updates) {
+            if (updates.length > 0) device.state.link.times.set("backlog news", device.state.nowMs);
+            report(await database.save(records, updates));
+        },
     });
     const commands = new Commands(connection, api, { database, report });
 
@@ -114,6 +135,7 @@ export async function lead({ account, database, api, node, share, term, socket }
         });
     };
     const takeTasks = () => connection.do(async ({ state }) => {
+        const before = new Set(state.drafts.all);
         for (const [key, task] of await database.tasks(taken)) {
             taken = key;
             if ("file" in task || "missed" in task || "history" in task || ("forget" in task && task.release)) {
@@ -126,6 +148,8 @@ export async function lead({ account, database, api, node, share, term, socket }
             else for (const id of task.opened) addToReport(state, task.chat, states.opened, id);
             state.updates.push({ type: "done", key });
         }
+        // The backlog may have ended since the author read the lifetime.
+        await renewLifetimes(state, state.drafts.all.filter((draft) => !before.has(draft)), database);
     });
     /** @param {{ chat: string, upTo: number }} seen */
     const see = async ({ chat: from, upTo }) => {
@@ -168,7 +192,8 @@ export async function lead({ account, database, api, node, share, term, socket }
             connection.hurry();
             return /** @type {any} */ (commands)[name](...values);
         },
-        isSending: () => device.session.isOnline && device.session.unsentCount > 0,
+        isSending: () => device.session.isOnline
+            && (device.session.unsentCount > 0 || (device.state.link.awaitsBacklog && device.state.drafts.size > 0)),
         close() {
             clearInterval(ending);
             clearInterval(asking);

@@ -6,6 +6,7 @@ import pathlib
 import re
 import secrets
 import shutil
+import sqlite3
 import subprocess
 
 import pytest
@@ -14,6 +15,8 @@ from harness.build import ROOT
 from harness.http_client import request
 from harness.nodes import register
 from harness.waiting import PATIENCE, wait_for
+from terminal.test_failures import LOGIN, Device
+from terminal.test_scripts import DAY, HOUR, chat, read
 
 HERE = pathlib.Path(__file__).resolve().parent
 BOT = (ROOT / "Sources/Samples/node-bot/bot.mts").read_text()
@@ -106,6 +109,63 @@ def test_each_call(app, start_cluster):
     [node] = start_cluster(1, slots=8).nodes
     shutil.copy(HERE / "scenario.js", app / "scenario.mjs")
     assert check("node", "--no-warnings", "scenario.mjs", node.url, cwd=app, timeout=3 * PATIENCE) == "done\n"
+
+
+@pytest.fixture
+def bob(start_cluster, tmp_path):
+    """A terminal's device, and the address of its node."""
+    [node] = start_cluster(1, slots=8).nodes
+    with contextlib.ExitStack() as stack:
+        yield Device("bob", node, tmp_path, stack), node.url
+
+
+def test_a_message_follows_the_timer_that_the_backlog_brings(app, bob):
+    bob, url = bob
+    shutil.copy(HERE / "errand.js", app / "errand.mjs")
+
+    def errand(mode, *texts):
+        return check("node", "--no-warnings", "errand.mjs", url, mode, *texts, cwd=app, timeout=PATIENCE).splitlines()
+
+    def change(time):
+        chat(bob, "/to robot", f"/disappear {time}")
+
+    errand("register", "hello")
+    change("1h")
+    assert "secret: disappears" in errand("online", "secret")
+    change("off")
+    assert "lasting: stays" in errand("online", "lasting")
+    change("1d")
+    assert "days: 3" in errand("online", "plan.txt")
+    for text, time in ("shortened", "1h"), ("not prolonged", "off"):
+        errand("offline", text)
+        if time == "1h":
+            # A page of release 0.7 has stored its drafts without a seed.
+            with contextlib.closing(sqlite3.connect(app / "robot/device.sqlite")) as store, store:
+                removal = "UPDATE records SET value = json_remove(value, '$.seed')"
+                assert store.execute(f"{removal} WHERE value LIKE '%seed%' AND plain LIKE '%draft %'").rowcount == 1
+        change(time)
+        errand("online", "flushes")
+    change("1d")
+    errand("endless", "first", "second")
+    wanted = {"secret": HOUR, "lasting": 0, "plan.txt": DAY, "shortened": HOUR, "not prolonged": HOUR, "first": DAY,
+              "second": DAY}
+    assert {text: read(bob, text)[1] for text in wanted} == wanted
+    order = [text for (text,) in bob.sql("SELECT CAST(text AS TEXT) FROM message ORDER BY id")]
+    assert [text for text in order if text in wanted] == list(wanted)
+
+
+def test_a_new_recovery_code_has_a_notice(app, bob):
+    bob, url = bob
+    password = LOGIN[LOGIN.index("--password") + 1]
+    shutil.copy(HERE / "new-code.js", app / "new-code.mjs")
+    process = subprocess.Popen(
+        ["node", "--no-warnings", "new-code.mjs", url, password], cwd=app, stdout=subprocess.PIPE, text=True)
+    bob.stack.enter_context(process)
+    bob.stack.callback(process.kill)
+    chat(bob, f"/add-device {process.stdout.readline().strip()}")
+    assert process.stdout.readline() == "linked\n"
+    bob.roost("recovery", "new", "--password", password)
+    assert process.wait(PATIENCE) == 0
 
 
 def test_an_expired_app_login_keeps_its_device(app, start_cluster):

@@ -109,6 +109,7 @@ class Copies {
  */
 export async function draftOf(home, { text, file, source }, to, signal) {
     source ??= file && await home.client.loadFile(file);
-    const copy = source && await uploadFile(home.api, source, { signal, lifetimeS: home.chats.get(to)?.lifetimeS });
+    const lifetimeS = source && await home.client.uploadLifetimeS(to);
+    const copy = source && await uploadFile(home.api, source, { signal, lifetimeS });
     return { to, body: { text, file: copy && { ...file, ...copy } }, source };
 }

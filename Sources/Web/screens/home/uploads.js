@@ -185,7 +185,7 @@ export class Uploads {
         const described = describe(file);
         const stored = await uploadFile(home.api, file, {
             signal: attempt.abort.signal, begun: upload.begun, keep: (begun) => this.#keep({ ...upload, begun }),
-            lifetimeS: home.chats.get(upload.chat)?.lifetimeS,
+            lifetimeS: await home.client.uploadLifetimeS(upload.chat),
             progress: (part) => {
                 attempt.part = part;
                 home.note();
