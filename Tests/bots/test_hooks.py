@@ -16,7 +16,7 @@ from harness.http_client import request
 from harness.operating import finish, run
 from harness.waiting import wait_for
 
-from .stage import of_type, refusal
+from .stage import refusal, upload
 
 HOOKS = "--hook", "ops", "--hook", "@ann"
 FIRING = {
@@ -108,11 +108,16 @@ def test_an_alert_survives_a_kill_while_the_node_is_away(stage, bot, hook, ann):
     assert [text for text in texts if text.startswith("kept")] == ["kept 1", "kept 2", "kept 3"]
 
 
-def test_an_alert_for_a_group_that_the_account_has_left_is_reported(bot, ann):
+def test_an_alert_for_a_group_that_the_account_has_left_is_refused(bot, ann):
     left = bot.call("createGroup", name="Left", members=["ann"], key="left")["roost_address"]
     bot.restart("--hook", left).call("leaveChat", chat_id=left)
-    post(bot.hooks[left], b"nobody hears this")
-    assert "not in this group" in bot.take(of_type("notDelivered"))[-1]["roost_event"]["text"]
+    assert "no longer in the group" in refusal(request("POST", bot.hooks[left], b"nobody hears this"), 403)
+    refusal(bot.ask("createGroup", name="Left", members=["ann"], key="left"), 400)
+
+
+def test_a_form_gives_its_fields_and_its_files(bot, ann):
+    upload(bot.restart(*HOOKS).hooks["@ann"], {"text": "from a form"}, ("file", "form.bin", b"\0form")).ok()
+    assert ann.see(text="from a form") and ann.file("form.bin") == b"\0form"
 
 
 def test_an_alert_that_never_becomes_a_message_is_reported_on_standard_error(stage, bot):

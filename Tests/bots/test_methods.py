@@ -1,12 +1,15 @@
 """The methods of the Bot API, and their refusals."""
 
 import datetime
+import shutil
+import time
 import urllib.parse
 
 import pytest
 
 from harness import build, nodes
 from harness.http_client import request
+from harness.waiting import wait_for
 from released.samples.clock import Clock
 
 from .stage import download, refusal, upload, with_text
@@ -133,6 +136,27 @@ def test_a_photo_arrives_as_a_document_and_goes_on_by_its_id(stage, bot, ann):
             assert (b"Secret" in copy.read()) == (method == "sendDocument")
     path = bot.call("getFile", file_id=file["file_id"])["file_path"]
     refusal(request("GET", f"{bot.url}/file/bot1:wrong/{path}"), 401)
+
+
+def test_an_earlier_copy_of_the_directory_gives_no_id_to_another_file(stage, ann):
+    def send(name):
+        return upload(bot.address("sendDocument"), {"chat_id": "@ann"}, ("document", name, b"x")).ok().json()["result"]
+
+    bot = stage.gateway("copied").start()
+    bot.call("getChat", chat_id="@ann")
+    bot.kill()
+    shutil.copytree(stage.folder / "copied", stage.folder / "copy")
+    bot.start()
+    menu = send("menu.txt")
+    bot.kill()
+    shutil.rmtree(stage.folder / "copied")
+    shutil.move(stage.folder / "copy", stage.folder / "copied")
+    wait_for("a later second", lambda: time.time() > menu["date"] + 3)
+    bot.start()
+    payslip = send("payslip.txt")
+    assert payslip["message_id"] > menu["message_id"]
+    stale = menu["document"]["file_id"].replace(str(menu["message_id"]), str(payslip["message_id"]))
+    assert "no file" in refusal(bot.ask("sendDocument", chat_id="@ann", document=stale), 400)
 
 
 def test_a_repeated_key_gives_the_same_group_also_after_a_kill(bot, ann):

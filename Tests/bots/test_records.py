@@ -31,7 +31,9 @@ def test_the_secrets_the_numbers_and_the_updates_of_the_sample_open(stage):
     assert (reaction["message_id"], reaction["date"], reaction["new_reaction"][0]["emoji"]) == (1, 1799215437, "👍")
     assert (loss["type"], loss["message_id"]) == ("notDelivered", 3)
     assert (notice["type"], notice["chat"]["username"]) == ("notice", "sam")
-    assert bot.call("createGroup", key="order-7", name="Order 7", members=["bob"])["id"] == GROUP
+    # The sample's group was on other nodes.
+    assert "is gone" in bot.ask("createGroup", key="order-7", name="Order 7", members=["bob"]).json()["description"]
+    assert bot.call("getChat", chat_id=GROUP)["type"] == "group"
     bot.call("sendMessage", chat_id=BOB, text="by the stored number")
     request("POST", bot.hooks["@bob"], b"by the stored hook").ok()
     bob.see(text="by the stored number")

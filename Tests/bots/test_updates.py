@@ -208,14 +208,31 @@ def test_a_name_with_a_new_holder_has_a_new_number_and_waits_for_trust(stage, bo
     assert "new holder" in refusal(bot.ask("sendMessage", chat_id=old, text="payslip"), 403)
     assert "new holder" in refusal(request("POST", bot.hooks["@sam"], b"payslip"), 403)
 
-    bot.call("sendMessage", chat_id=new, text="welcome")
+    assert "trustChat" in refusal(bot.ask("sendMessage", chat_id=new, text="too early"), 403)
     if not any(map(of_type("notice"), updates)):
         updates += bot.take(of_type("notice"))
     [notice, *_] = (update["roost_event"] for update in filter(of_type("notice"), updates))
     assert notice["needs_trust"] and notice["chat"]["id"] == new and any(map(of_type("newIdentity"), updates))
     wait_for("the warning", lambda: "new holder" in bot.log.read_text())
-    assert "welcome" not in holder.enter("/history")
     bot.call("trustChat", chat_id=new)
+    bot.call("sendMessage", chat_id=new, text="welcome")
+    holder.see("robot> welcome")
+    assert "payslip" not in holder.printed()
+
+
+def test_what_was_written_for_a_former_holder_fails_when_the_new_one_is_trusted(stage, bot):
+    former = stage.terminal("carl")
+    old = bot.call("sendMessage", chat_id="@carl", text="for the first")["chat"]["id"]
+    former.see("for the first")
+    former.leave()
+    give_out_again(stage.node, "carl")
+    holder = stage.terminal("carl-second")
+    # The gateway learns of the release only when it sends.
+    payslip = bot.call("sendMessage", chat_id=old, text="payslip")["message_id"]
+    bot.take(lambda update: update.get("roost_event", {}).get("needs_trust"))
+    bot.call("trustChat", chat_id="@carl")
+    assert bot.take(of_type("notDelivered"))[-1]["roost_event"]["message_id"] == payslip
+    bot.call("sendMessage", chat_id="@carl", text="welcome")
     holder.see("robot> welcome")
     assert "payslip" not in holder.printed()
 

@@ -66,10 +66,7 @@ package enum BotUpdates {
     /// After the directory has come from a backup, the bot's offset is ahead. If it lost an answer and asked again, it
     /// would confirm what it has never seen.
     private static func renumber(from first: Int64, in history: History) throws {
-        let counter: String = "SELECT seq FROM sqlite_sequence WHERE name = 'scriptUpdate'"
-        let last: Int64 = max(try history.numbers(counter).first ?? 0, first - 1)
-        try history.run("DELETE FROM sqlite_sequence WHERE name = 'scriptUpdate'")
-        try history.run("INSERT INTO sqlite_sequence VALUES ('scriptUpdate', ?)", [last])
+        let last: Int64 = try BotGuards.raiseCounter(of: "scriptUpdate", to: first - 1, in: history)
         try history.run(
             """
             INSERT INTO scriptUpdate (reader, message, person, json)

@@ -11,6 +11,7 @@ struct BotGateway: Sendable {
     /// A hook keeps the conversation that its name had at first. Anybody could take the name later.
     func prepare(hooks: [String], renewingSecrets: Bool) async throws -> BotSecrets {
         guard await client.state != .needsLink else { throw ChatFailure.notLinked }
+        try await BotGuards.skipUsedIDs(of: client)
         try await BotUpdates.keep(on: client)
         var secrets: BotSecrets = BotSecrets(id: try await BotRecords.number(of: user, on: client))
         if let stored = try BotSecrets(in: directory) {

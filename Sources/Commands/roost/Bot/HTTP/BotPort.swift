@@ -60,6 +60,7 @@ final class BotPort: Sendable {
             throw BotRefusal(.forbidden, "a web page must not have the secrets: call the gateway from your backend")
         }
         let path: [String] = request.uri.path.split(separator: "/").map { $0.removingPercentEncoding ?? String($0) }
+        let type: String = request.headers[.contentType] ?? ""
         switch (request.method, path.count, path.first ?? "") {
         case (.get, 1, "openapi.json"): return BotPort.response(Data(String(cString: roost_openapi_bot()).utf8))
         case (.get, 3, "file"):
@@ -69,13 +70,13 @@ final class BotPort: Sendable {
             guard let hook = secrets.hook(path[1]) else {
                 throw stranger(.notFound, "there is no such hook: `roost bot secrets` prints the addresses")
             }
-            try await withBody(of: request) { try await hooks.take($0, for: hook) }
+            try await withBody(of: request) { try await hooks.take($0, contentType: type, for: hook) }
             return BotPort.response(Data("ok".utf8), type: "text/plain")
         case (.get, 2, let first) where first.hasPrefix("bot"), (.post, 2, let first) where first.hasPrefix("bot"):
             try check(first)
             let result: JSONValue = try await withBody(of: request) { (body: Data) -> JSONValue in
                 let options: BotOptions = try BotOptions(
-                    query: request.uri.query ?? "", body: body, contentType: request.headers[.contentType] ?? "")
+                    query: request.uri.query ?? "", body: body, contentType: type)
                 return try await methods.call(path[1], options)
             }
             return BotPort.response(try JSONValue.object(["ok": .flag(true), "result": result]).encoded())

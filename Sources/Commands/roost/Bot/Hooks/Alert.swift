@@ -8,7 +8,7 @@ struct Alert {
     private static let filesMax: Int = 16
 
     /// Senders name their types at will: `curl -d` calls everything a form.
-    init(_ sent: Data) throws {
+    init(_ sent: Data, contentType: String) throws {
         var body: Data = sent.starts(with: [0xEF, 0xBB, 0xBF]) ? sent.dropFirst(3) : sent
         // The older form of Slack's hooks.
         if body.starts(with: "payload=".utf8), body.count < 1 << 20,
@@ -17,13 +17,20 @@ struct Alert {
         {
             body = field.content
         }
-        if let json = JSONValue(parsing: body), json.fields != nil {
+        if contentType.lowercased().hasPrefix("multipart/form-data") {
+            let parts: [FormBody.Part] = try FormBody.parts(of: sent, contentType: contentType)
+            files = parts.filter { $0.fileName != nil }
+            text =
+                Alert.lines(try parts.filter { $0.fileName == nil }.map { try BotOptions.unicode($0.content, $0.name) })
+                ?? ""
+        } else if let json = JSONValue(parsing: body), json.fields != nil {
             files = try Alert.files(in: json)
             text = try Alert.text(of: json) ?? (files.isEmpty ? BotOptions.unicode(body, "the body") : "")
         } else {
             files = []
             text = try BotOptions.unicode(body, "the body").trimmingCharacters(in: .newlines)
         }
+        guard files.count <= Alert.filesMax else { throw BotRefusal.bad("an alert can have \(Alert.filesMax) files") }
         guard text.contains(where: { !$0.isWhitespace }) || !files.isEmpty else {
             throw BotRefusal.bad("the alert is empty: send its text as the body")
         }
@@ -62,7 +69,6 @@ struct Alert {
     /// Those of Apprise.
     private static func files(in json: JSONValue) throws -> [FormBody.Part] {
         let attached: [JSONValue] = (json["attachments"]?.list ?? []).filter { $0["base64"] != nil }
-        guard attached.count <= filesMax else { throw BotRefusal.bad("an alert can have \(filesMax) files") }
         return try attached.map { (file: JSONValue) -> FormBody.Part in
             guard let content = file["base64"]?.text.flatMap({ Data(base64Encoded: $0) }) else {
                 throw BotRefusal.bad("the base64 of an attachment is damaged")

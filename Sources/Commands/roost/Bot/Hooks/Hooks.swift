@@ -7,9 +7,10 @@ struct Hooks: Sendable {
     let spool: Spool
     let files: BotFiles
 
-    func take(_ body: Data, for hook: BotSecrets.Hook) async throws {
+    func take(_ body: Data, contentType: String, for hook: BotSecrets.Hook) async throws {
         if let number = hook.chat { _ = try await chats.conversation("\(number)") }
-        let alert: Alert = try Alert(body)
+        try await chats.checkWritable(hook.conversation)
+        let alert: Alert = try Alert(body, contentType: contentType)
         var (text, attached): (String, [FormBody.Part]) = (alert.text, alert.files)
         do {
             // The conversation's lifetime is added later.

@@ -33,6 +33,28 @@ struct BotChats: Sendable {
         return name
     }
 
+    /// Refuses a conversation in which a new message would fail, or would wait for a decision about a new holder.
+    func checkWritable(_ name: String) async throws {
+        guard await !client.hasNewHolder(name) else {
+            throw BotRefusal(.forbidden, "\(name) has a new holder: call trustChat if you mean that person")
+        }
+        guard name.hasPrefix("~"), await client.connection.isConnected, await BotGuards.mayBeOutside(name, on: client)
+        else { return }
+        do {
+            _ = try await client.group(name)
+        } catch {
+            // After other failures the message can wait.
+            guard case .refused("UNKNOWN_GROUP", _) = error else { return }
+            throw BotRefusal(.forbidden, "this account is no longer in the group \(name)")
+        }
+    }
+
+    /// What was written before the device knew of a new holder must not reach that person.
+    func trust(_ name: String) async throws {
+        if await client.hasNewHolder(name) { try await BotGuards.failWaiting(for: name, on: client) }
+        try await client.trust(name)
+    }
+
     func person(_ name: String, at time: Date = .distantFuture) async throws -> JSONValue {
         .object([
             "id": .integer(try await BotRecords.number(of: name, at: time, on: client)), "is_bot": .flag(name == user),

@@ -70,7 +70,9 @@ actor BotFiles {
     }
 
     func file(_ text: String) async throws -> (id: MessageID, file: RoostClient.File) {
-        guard let id = MessageID(text), case .file(let file) = try await client.message(id)?.body else {
+        guard let id = MessageID(text.prefix { $0 != "-" }), case .file(let file) = try await client.message(id)?.body,
+            let mark = try await BotGuards.mark(ofFile: id, on: client), text == "\(id)-\(mark)"
+        else {
             throw BotRefusal.bad(
                 "there is no file with this file_id. Its message may be gone; addresses are not loaded")
         }

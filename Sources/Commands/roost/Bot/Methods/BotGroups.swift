@@ -46,14 +46,24 @@ actor BotGroups {
         try await client.leave(group)
     }
 
+    private func group(of record: Record) async throws -> RoostClient.Group {
+        do {
+            return try await chats.client.group(record.group)
+        } catch {
+            guard case .refused("UNKNOWN_GROUP", _) = error else { throw error }
+            throw BotRefusal.bad("the group of this key is gone, or the bot has left it: use a new key")
+        }
+    }
+
     /// The group is stored before anybody is added. A crash can only leave one that has no other member.
     private func complete(_ key: String, name: String, members: [String]) async throws -> Record {
         let client: RoostClient = chats.client
         var record: Record
         if let stored = try await BotRecords.value(Record.self, named: key, of: client) {
+            let present: RoostClient.Group = try await group(of: stored)
             guard stored.request == nil else { return stored }
             record = stored
-            if try await client.group(record.group).name != name { try await client.rename(record.group, to: name) }
+            if present.name != name { try await client.rename(record.group, to: name) }
         } else {
             record = Record(group: try await client.createGroup(name: name, members: []).id)
             try await BotRecords.set(record, named: key, of: client)

@@ -110,7 +110,7 @@ struct BotMethods: Sendable {
     }
 
     private func trustChat(_ options: BotOptions) async throws -> JSONValue {
-        try await client.trust(try await conversation(options))
+        try await chats.trust(try await conversation(options))
         return .flag(true)
     }
 
@@ -156,6 +156,7 @@ struct BotMethods: Sendable {
             throw BotRefusal.bad("protect_content is not supported: readers can save and forward each message")
         }
         let chat: String = try await conversation(options)
+        try await chats.checkWritable(chat)
         let parameters: JSONValue? = try options.object("reply_parameters")
         guard let id = try parameters?["message_id"]?.integer ?? options.integer("reply_to_message_id") else {
             guard parameters == nil else { throw BotRefusal.bad("reply_parameters needs a message_id") }
@@ -205,6 +206,6 @@ struct BotMethods: Sendable {
 
     private func getFile(_ options: BotOptions) async throws -> JSONValue {
         let (id, file): (Message.ID, RoostClient.File) = try await files.file(try options.need("file_id", options.text))
-        return BotWording.file(file, of: id)
+        return try await wording.file(file, of: id)
     }
 }

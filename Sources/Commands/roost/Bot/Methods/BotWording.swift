@@ -44,7 +44,7 @@ struct BotWording: Sendable {
         case .text(let text):
             fields["text"] = .text(text)
             fields["entities"] = BotWording.commands(in: text)
-        case .file(let file): fields["document"] = BotWording.file(file, of: message.id)
+        case .file(let file): fields["document"] = try await self.file(file, of: message.id)
         case .groupChanged(let change):
             var people: [JSONValue] = []
             for name in change.members ?? [change.by] { people.append(try await chats.person(name, at: message.time)) }
@@ -62,9 +62,10 @@ struct BotWording: Sendable {
         return JSONValue(fields: fields)
     }
 
-    static func file(_ file: RoostClient.File, of id: Message.ID) -> JSONValue {
-        .object([
-            "file_id": .text("\(id)"), "file_unique_id": .text("\(id)"), "file_path": .text("\(id)"),
+    func file(_ file: RoostClient.File, of id: Message.ID) async throws -> JSONValue {
+        let mark: String = try await BotGuards.mark(ofFile: id, on: chats.client) ?? ""
+        return .object([
+            "file_id": .text("\(id)-\(mark)"), "file_unique_id": .text(mark), "file_path": .text("\(id)-\(mark)"),
             "file_name": .text(file.name),
             "mime_type": .text(file.mediaType.isEmpty ? "application/octet-stream" : file.mediaType),
             "file_size": .integer(Int64(file.size)),

@@ -1,0 +1,58 @@
+import Foundation
+import GRDB
+import RoostCore
+import RoostDevice
+import RoostEncryption
+import RoostFiles
+
+/// Keeps a bot from reaching the wrong reader. Unlike a person, it cannot look at a chat before it acts.
+package enum BotGuards {
+    package typealias Failure = RoostClient.Failure
+
+    /// The start of 2026, in seconds since 1970. The ids of messages then fit 31 bits for 68 years.
+    private static let firstSecond: Int64 = 1_767_225_600
+
+    /// A directory that comes from a backup would give out ids again that the bot has stored. So each start moves them
+    /// up to the clock's seconds.
+    package static func skipUsedIDs(of client: isolated RoostClient) throws(Failure) {
+        _ = try client.read { try raiseCounter(of: "message", to: $0.now / 1000 - firstSecond, in: $0) }
+    }
+
+    /// Tells the file of a message from all others, also from one that had the same id.
+    package static func mark(ofFile id: RoostClient.Message.ID, on client: isolated RoostClient) throws(Failure)
+        -> String?
+    {
+        try client.read { try $0.file(of: id) }.map { String(SHA256.hash64(Array($0.id.bytes)), radix: 16) }
+    }
+
+    /// Whether this device has no sign that the account is in a group.
+    package static func mayBeOutside(_ group: String, on client: isolated RoostClient) -> Bool {
+        guard let address = Address(group), let session = client.machine?.encryption else { return false }
+        return session.keys.members(of: address)?.members.contains(session.user) != true
+    }
+
+    /// Fails all that waits for a name. It was written for the former holder.
+    package static func failWaiting(for name: String, on client: isolated RoostClient) throws(Failure) {
+        let isComplete: Bool = try client.step { (step: Step) -> Bool in
+            try client.cancelUploads(to: name, in: step)
+            var isComplete: Bool = true
+            for entry in try step.history.outbox(where: "conversation = ? AND message IS NOT NULL", [name]) {
+                if let draft = entry.draft, client.machine?.withdraw(draft) != true {
+                    isComplete = false
+                } else {
+                    try step.history.fail(entry, reason: "the name \(name) has a new holder")
+                }
+            }
+            return isComplete
+        }
+        guard isComplete else { throw .unreachable(reason: "a message to the former holder is on its way: try later") }
+    }
+
+    /// The table's next id is above `last`, and above all that it has had. Returns the greater of these.
+    static func raiseCounter(of table: String, to last: Int64, in history: History) throws -> Int64 {
+        let used: Int64 = try history.numbers("SELECT seq FROM sqlite_sequence WHERE name = ?", [table]).first ?? 0
+        try history.run("DELETE FROM sqlite_sequence WHERE name = ?", [table])
+        try history.run("INSERT INTO sqlite_sequence VALUES (?, ?)", [table, max(used, last)])
+        return max(used, last)
+    }
+}
