@@ -34,8 +34,13 @@ async function start() {
     find("#move").onclick = async () => client.startNewIdentity({ token: (await askShop()).token });
     find("form").onsubmit = async (event) => {
         event.preventDefault();
-        await client.send(find("input").value, { to: chat.other });
+        const text = find("input").value;
+        // An empty form cannot be submitted, so a double click sends once.
         find("form").reset();
+        await client.send(text, { to: chat.other }).catch((error) => {
+            find("input").value ||= text;
+            throw error;
+        });
     };
     void show(client, chat);
     for await (const _ of client.events) await show(client, chat);

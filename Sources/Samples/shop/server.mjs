@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 
 const [node, keyFile, port = "8000", library = `${node}/library/roost.js`] = process.argv.slice(2);
-const secret = readFileSync(keyFile, "utf8").split("\n")[0];
+const secret = readFileSync(keyFile, "utf8").split("\n").find((line) => line !== "");
 const order = { title: "Order 7: six eggs", buyer: { id: "C-1041", name: "Ada" }, seller: { id: "S-7", name: "Ben" } };
 const files = { "/": ["index.html", "text/html; charset=utf-8"], "/chat.js": ["chat.js", "text/javascript"] };
 

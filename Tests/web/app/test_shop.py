@@ -48,7 +48,7 @@ def test_the_shop_is_short():
 def test_buyer_and_seller_talk_about_an_order(world_of, start_cluster, port, tmp_path):
     key, shop = tmp_path / "app.key", f"http://localhost:{port}"
     key.touch(0o600)
-    key.write_text(f"{secrets.token_hex(32)}\n")
+    key.write_text(f"\n{secrets.token_hex(32)}\n")
     world = world_of(start_cluster(1, slots=8, options=[
         "--app-login-issuer", "shop", "--app-login-keys", str(key), "--allowed-origins", shop, "--sign-up", "closed"]))
     library = f"{world.urls[0]}library/roost.js"
@@ -61,8 +61,10 @@ def test_buyer_and_seller_talk_about_an_order(world_of, start_cluster, port, tmp
     buyer.see("[role=status]", "once Ben has opened the chat")
     seller = world.visit("seller", url=f"{shop}/?as=seller")
     seller.see("li", "Ada: are they <b>fresh</b>?")
-    write(seller, "laid today")
+    seller.see("input").fill("laid today")
+    seller.see("form").evaluate("(form) => [form.requestSubmit(), form.requestSubmit()]")
     seller.see("li", "laid today (read)")
+    assert seller.page.locator("li", has_text="laid today").count() == 1
     assert buyer.page.evaluate(KEYS) == [False, False]
 
     # A reload and a second tab keep the device.
