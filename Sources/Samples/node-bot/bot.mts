@@ -4,6 +4,5 @@ const bot = await RoostClient.open({ directory: "echo", node: "http://127.0.0.1:
 if (!bot.user) await bot.register({ name: "echo", password: "correct horse" });
 for await (const { id, conversation, body, text } of bot.inbox) {
     if (body.type !== "text") continue;
-    await bot.send(`You said: ${text.slice(0, 1000)}`, { to: conversation, replyingTo: id, key: `answer ${id}` })
-        .catch((error) => { if (error.code !== "NOT_AN_ADMIN") throw error; });     // only admins write there
+    await bot.send(`You said: ${text.slice(0, 1000)}`, { to: conversation, replyingTo: id, key: `answer ${id}` });
 }

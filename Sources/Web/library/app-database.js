@@ -1,4 +1,7 @@
+import { contentOf } from "../history/body.js";
 import { Database } from "../history/database.js";
+import { entryOf } from "../history/entry.js";
+import { ticks } from "../history/ticks.js";
 import { result } from "../history/transaction.js";
 import { below } from "../history/upkeep.js";
 
@@ -41,6 +44,23 @@ export class AppDatabase extends Database {
             payloads.put({ endsAtMs: endOf(mark) }, ["mark", mark]);
             payloads.transaction.objectStore("tasks").add({ ...task, mark });
         }, { durability: "strict" });
+    }
+
+    /**
+     * Stores a draft as a message that has failed. No task comes of it.
+     *
+     * @param {import("../history/body.js").Draft & { mark: string }} draft
+     * @param {string} refused
+     * @param {number} atMs
+     * @returns {Promise<Changed>}
+     */
+    addRefused(draft, refused, atMs) {
+        const { to: chat, mark } = draft;
+        const entry = entryOf({ chat, author: this.user, atMs, content: contentOf(draft) }, this.user, Date.now());
+        return this.change(async ({ store }, transaction) => {
+            if (isTaken(await result(transaction.objectStore("payloads").get(["mark", mark])))) return;
+            await store.append(/** @type {Entry} */ ({ ...entry, tick: ticks.waiting, refused, mark }));
+        }, "strict");
     }
 
     /** @param {number} after @returns {Promise<Map<number, Task>>} */

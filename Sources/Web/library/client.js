@@ -3,7 +3,7 @@ import { Events } from "./events.js";
 import { checkedName, Failure, failureOf, requireTexts } from "./failure.js";
 import { Login } from "./login.js";
 import { Session } from "./session.js";
-import { groupOf, messageOf } from "./views.js";
+import { goneMessage, groupOf, messageOf } from "./views.js";
 import { change, write, writtenEntry } from "./writing.js";
 
 /** @typedef {import("./types").RoostClient} Declared */
@@ -190,14 +190,9 @@ export class Client {
 
     /** @type {Declared["markRead"]} */
     markRead(conversation) {
-        return this.#do(async ({ client, database }) => {
+        return this.#do(async ({ database }) => {
             const upTo = (await database.chat(checkedName(conversation)))?.last?.key;
-            if (upTo === undefined) return;
-            await this.#within(waitMaxMs, "no tab has stored the mark", async () => {
-                // A command is lost while no tab leads.
-                client.see(conversation, upTo);
-                return (await database.firstUnread(conversation) ?? Infinity) > upTo;
-            });
+            if (upTo !== undefined) await this.#see(conversation, upTo);
         });
     }
 
@@ -386,8 +381,7 @@ export class Client {
             if (options.replyingTo !== undefined) await this.#untilNamed(options.replyingTo);
             const mark = await write(session, content, options);
             const key = await this.#events.until(async () => (await this.#running.database.marked(mark))?.key);
-            const message = await this.message(key);
-            if (!message) throw new Failure("unknownMessage", "the message with this key was sent, and has gone since");
+            const message = await this.message(key) ?? await goneMessage(key, options.to, session.database);
             if (message.failure === "TOO_MANY_UNSENT") throw new Failure("outboxFull", "too many messages wait");
             return message;
         });
@@ -410,6 +404,15 @@ export class Client {
             async () => (await this.message(id))?.status !== "waiting");
     }
 
+    /** @param {string} conversation @param {number} upTo @returns {Promise<void>} */
+    #see(conversation, upTo) {
+        return this.#do(({ client, database }) => this.#within(waitMaxMs, "no tab has stored the mark", async () => {
+            // A command is lost while no tab leads.
+            client.see(conversation, upTo);
+            return (await database.firstUnread(conversation) ?? Infinity) > upTo;
+        }));
+    }
+
     /** @returns {AsyncGenerator<Message>} */
     async *#readInbox() {
         if (this.#isInboxRead) throw new Failure("invalid", "another loop reads the inbox");
@@ -419,6 +422,8 @@ export class Client {
                 const key = await this.#do(() => this.#events.until(() => this.#running.database.firstInInbox()));
                 const message = await this.message(key);
                 if (message) yield message;
+                // This comes first, so that no kill leaves a message unread for good.
+                if (message?.isUnread) await this.#see(message.conversation, key);
                 await this.#read(({ database }) => database.takeFromInbox(key, message?.body.type === "unreadable"));
             }
         } catch (error) {

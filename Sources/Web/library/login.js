@@ -59,7 +59,7 @@ export class Login {
     /** @param {string} token @returns {Promise<PasswordLogin>} The ticket stands for the password. */
     async ticket(token) {
         requireTexts({ token });
-        const { user, ticket } = await this.#api.post("app/tickets", { token });
+        const { user, ticket } = await this.#api.post("app/tickets", { token: token.trim() });
         return { name: user, password: ticket };
     }
 

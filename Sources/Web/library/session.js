@@ -141,7 +141,7 @@ export class Session {
         for (const entry of entries) {
             const isNew = announced?.includes(entry.key);
             events.push({ type: isNew ? "message" : "changed", message: await messageOf(entry, this.database) });
-            if (isNew && entry.event?.version) this.#learnWriters(entry.chat).catch(() => {});
+            if (isNew && entry.event?.version) this.learnWriters(entry.chat).catch(() => {});
         }
         return events;
     }
@@ -161,7 +161,7 @@ export class Session {
     }
 
     /** @param {string} group @returns {Promise<void>} */
-    async #learnWriters(group) {
+    async learnWriters(group) {
         await this.client.setWriters(group, (await this.api.get(`groups/${group}`)).writers);
     }
 

@@ -22,7 +22,7 @@ export interface RoostClient {
     readonly events: AsyncIterable<Event>;
     /**
      * The messages of others, for one loop. A message is stored here until the loop asks for the next one, also across
-     * restarts. The loop ends with `close`, and throws if the client has stopped.
+     * restarts. It is marked as read then. The loop ends with `close`, and throws if the client has stopped.
      */
     readonly inbox: AsyncIterable<Message>;
 
@@ -41,7 +41,10 @@ export interface RoostClient {
     /** Takes the place of linking, and removes all other devices. A token needs a recent `auth_time`. */
     startNewIdentity(proof: { password: string } | { token: string }): Promise<void>;
 
-    /** Resolves when the message is safe on this device. */
+    /**
+     * Resolves when the message is safe on this device. One that is refused gets the status `failed`: at once where
+     * only admins write, and otherwise later, in a `changed` event.
+     */
     send(text: string, options: SendOptions): Promise<Message>;
     /** Uploads the file, which needs a node, and then does as `send`. */
     sendFile(file: Blob, options: SendOptions & { name: string }): Promise<Message>;
@@ -98,10 +101,11 @@ export interface AppLogin {
 
 export interface SendOptions {
     to: string;
+    /** If that message has gone, this one is sent without the reference. */
     replyingTo?: number;
     /**
-     * For 30 days, a second call with this key sends nothing. It returns the first message, or throws `unknownMessage`
-     * if that has disappeared. A call that throws `outboxFull` does not use its key up.
+     * For 30 days, a second call with this key sends nothing. It returns the first message. If that has gone, the
+     * result has its `id`, the body `deleted` and no status. A call that throws `outboxFull` does not use its key up.
      */
     key?: string;
 }
@@ -176,7 +180,10 @@ export interface Group {
 }
 
 export type Notice =
-    /** Messages wait for `trust`. With `hasGoneBack` or `hasNewHolder`, leave that to a person. */
+    /**
+     * Messages wait for `trust`. With `hasGoneBack` or `hasNewHolder`, leave that to a person. With `hasNewHolder`,
+     * replies do not wait: they fail with `NEW_HOLDER`. Edits and reactions are taken back.
+     */
     | { readonly type: "newIdentity"; readonly user: string; readonly hasGoneBack: boolean;
         readonly hasNewHolder: boolean }
     /** Messages wait for `trust`. */

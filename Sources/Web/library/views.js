@@ -34,6 +34,20 @@ export async function messageOf(entry, database) {
     };
 }
 
+/**
+ * Stands for an own message that the history no longer has.
+ *
+ * @param {number} key
+ * @param {string} chat
+ * @param {import("../history/database.js").Database} database
+ * @returns {Promise<Message>}
+ */
+export async function goneMessage(key, chat, database) {
+    const message = await messageOf({ key, chat, author: database.user, type: "gone", text: "", atMs: Date.now() },
+        database);
+    return { ...message, status: undefined };
+}
+
 /** @param {Entry} entry @returns {import("./types").Body} */
 function bodyOf({ type, file, event }) {
     if (type === "text") {

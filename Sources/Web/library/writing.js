@@ -1,9 +1,10 @@
 import { mayChange } from "../encryption/content.js";
 import { uploadFile } from "../files/upload.js";
+import { isBarred } from "../history/writers.js";
 import { isTaken } from "./app-database.js";
 import { checkedName, Failure, requireTexts } from "./failure.js";
 
-// Turns an app's calls into the drafts of the page's client. What is wrong is refused here, before it is stored.
+// Turns an app's calls into the drafts of the page's client. A wrong call is refused here, before it is stored.
 
 /** @typedef {import("./session.js").Session} Session */
 /** @typedef {import("../history/body.js").Draft} Draft */
@@ -34,12 +35,19 @@ export async function write(session, content, { to, replyingTo, key, name }) {
     if (key && isTaken(await database.marked(mark))) return mark;
     const answered = replyingTo === undefined ? undefined : await database.entryAt(Number(replyingTo) || 0);
     if (answered && answered.chat !== to) throw new Failure("invalid", "a reply must stay in its conversation");
-    const lifetimeS = (await database.chat(to))?.lifetimeS;
+    const { lifetimeS, writers } = await database.chat(to) ?? {};
+    // The rule may have ended while this device was away. Without a node, the known one counts.
+    if (isBarred(writers, database.user)) await session.learnWriters(to).catch(() => {});
     /** @type {Draft["body"]} */
     const body = typeof content === "string" ? { text: content }
         : { text: "", file: { ...await uploadFile(api, content, { lifetimeS }), name, mediaType: content.type } };
     // A message may be deleted while a bot answers it. The answer then goes without the reference.
-    await client.send({ to, body, mark, lifetimeS, about: answered?.message });
+    const draft = { to, body, mark, lifetimeS, about: answered?.message };
+    await client.send(draft).catch((error) => {
+        if (error.code !== "NOT_AN_ADMIN") throw error;
+        // Others set this rule, so it is no error of the call: a bot would end with it at each start.
+        return client.share(database.addRefused(draft, error.code, client.now()));
+    });
     return mark;
 }
 

@@ -75,7 +75,7 @@ export class Commands {
         return (this.#settling = this.#settling.then(async () => {
             if (!this.#history || !await this.#history.database.hasChores("claim")) return;
             await (await load("./claims.js")).settleClaims(this.#means, this.#history);
-        }).catch(console.warn));
+        }).catch((error) => void (error?.code === "LOGGED_OUT" || console.warn(error))));
     }
 
     /** Resolves when no `ack` waits for a report. The nodes push again for what is not acknowledged. */

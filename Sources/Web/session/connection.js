@@ -172,7 +172,7 @@ export class Connection {
             clearTimeout(this.#alarm);
             const waitMs = device.nextDeadlineMs - now();
             if (waitMs === Infinity || this.#isClosed) return;
-            this.#alarm = setTimeout(() => this.do(() => device.wake()), waitMs);
+            this.#alarm = setTimeout(() => this.do(() => device.wake()), Math.max(0, waitMs));
         } catch (error) {
             // The memory is now ahead of the store. To go on could use a key twice, or acknowledge a lost message.
             const text = t("The messages could not be saved: {error}", { error: `${error}` });

@@ -5,6 +5,7 @@ import { addToReport, readLimits } from "../device/reports.js";
 import { compose } from "../device/sending.js";
 import { systemRandomness } from "../encryption/randomness.js";
 import { states } from "../encryption/report.js";
+import { DatabaseClosed } from "../history/transaction.js";
 import { Commands } from "./commands.js";
 import { Connection } from "./connection.js";
 import { load } from "./late.js";
@@ -30,7 +31,9 @@ const askingPauseMs = 30_000;
  */
 export async function lead({ account, database, api, node, share, term, socket }) {
     /** @param {unknown} error */
-    const fail = (error) => console.warn("A change of the history has failed.", error);
+    const fail = (error) => {
+        if (!(error instanceof DatabaseClosed)) console.warn("A change of the history has failed.", error);
+    };
     /** @param {import("../history/store.js").Changed} changed */
     const report = (changed) => {
         const count = changed.entries.length + changed.gone.length + changed.chats.length;

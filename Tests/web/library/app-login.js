@@ -22,7 +22,7 @@ if (step === "expired") {
 } else {
     const ben = await RoostClient.open({ directory: "ben", node });
     // Ben's directory still has the token that has expired.
-    await Promise.all([ada.logIn(loginOf("ada")), ben.logIn(loginOf("ben"))]);
+    await Promise.all([ada.logIn(loginOf("ada")), ben.logIn({ token: `${loginOf("ben").token}\n` })]);
     // A new device would need a link.
     deepEqual([ada.state, ben.state], ["ready", "ready"]);
     await ada.send(step, { to: `${ben.user}` });

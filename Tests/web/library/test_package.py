@@ -108,6 +108,15 @@ def test_each_call(app, start_cluster):
     assert check("node", "--no-warnings", "scenario.mjs", node.url, cwd=app, timeout=3 * PATIENCE) == "done\n"
 
 
+def test_a_partner_cannot_stop_a_bot(app, start_cluster):
+    [node] = start_cluster(1, slots=8).nodes
+    shutil.copy(HERE / "partner.js", app / "partner.mjs")
+    runs = {step: subprocess.run(["node", "--no-warnings", "partner.mjs", node.url, step], cwd=app, text=True,
+                                 capture_output=True, timeout=PATIENCE) for step in ["rule", "key", "read", "close"]}
+    failures = [f"{step}: {run.stderr}" for step, run in runs.items() if (run.stdout, run.stderr) != ("done\n", "")]
+    assert not failures, "\n".join(failures)
+
+
 def test_an_expired_app_login_keeps_its_device(app, start_cluster):
     secret, key = secrets.token_hex(32), app / "app.key"
     key.touch(0o600)
