@@ -237,6 +237,29 @@ def test_what_was_written_for_a_former_holder_fails_when_the_new_one_is_trusted(
     assert "payslip" not in holder.printed()
 
 
+@pytest.mark.long
+def test_alerts_that_the_outbox_had_no_room_for_do_not_reach_a_new_holder(stage, bot):
+    former = stage.terminal("dan")
+    bot.restart("--hook", "@dan").call("sendMessage", chat_id="@dan", text="for the first")
+    former.see("for the first")
+    former.leave()
+    bot.kill()
+    give_out_again(stage.node, "dan")
+    holder = stage.terminal("dan-second")
+    stage.node.kill()
+    bot.start("--hook", "@dan")
+    # The outbox takes 1,000 messages for one chat.
+    with concurrent.futures.ThreadPoolExecutor(4) as pool:
+        list(pool.map(lambda _: bot.call("sendMessage", chat_id="@dan", text="payslip"), range(1000)))
+    request("POST", bot.hooks["@dan"], b"payslip in the spool").ok()
+    stage.revive()
+    bot.take(lambda update: update.get("roost_event", {}).get("needs_trust"))
+    bot.call("trustChat", chat_id="@dan")
+    stage.run("robot", "send", "@dan", "welcome")
+    holder.see("robot> welcome")
+    assert "payslip" not in holder.printed()
+
+
 def test_a_message_that_fails_after_its_200_is_reported(stage, bot):
     leaving = stage.terminal("tom")
     chat = bot.call("sendMessage", chat_id="@tom", text="hello")["chat"]["id"]

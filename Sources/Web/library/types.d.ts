@@ -70,6 +70,7 @@ export interface RoostClient {
     group(id: string): Promise<Group>;
     add(users: readonly string[], group: { to: string }): Promise<Group>;
     remove(user: string, group: { from: string }): Promise<void>;
+    /** Gives the messages that wait for this group 30 seconds to be sent first. */
     leave(group: string): Promise<void>;
     /** Lets the messages of a `request` in, or joins its group. */
     accept(conversation: string): Promise<void>;

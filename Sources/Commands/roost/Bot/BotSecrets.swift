@@ -10,7 +10,7 @@ struct BotSecrets: Codable, Sendable {
         /// A user's name or a group's id.
         let conversation: String
         /// The number of the chat, which tells the holders of a name apart.
-        var chat: Int64?
+        let chat: Int64
         var secret: String = BotSecrets.random()
 
         var renewed: Hook { Hook(name: name, conversation: conversation, chat: chat) }

@@ -8,7 +8,7 @@ struct Hooks: Sendable {
     let files: BotFiles
 
     func take(_ body: Data, contentType: String, for hook: BotSecrets.Hook) async throws {
-        if let number = hook.chat { _ = try await chats.conversation("\(number)") }
+        _ = try await chats.conversation("\(hook.chat)")
         try await chats.checkWritable(hook.conversation)
         let alert: Alert = try Alert(body, contentType: contentType)
         var (text, attached): (String, [FormBody.Part]) = (alert.text, alert.files)

@@ -51,7 +51,15 @@ struct BotChats: Sendable {
 
     /// What was written before the device knew of a new holder must not reach that person.
     func trust(_ name: String) async throws {
-        if await client.hasNewHolder(name) { try await BotGuards.failWaiting(for: name, on: client) }
+        let end: ContinuousClock.Instant = .now + .seconds(30)
+        while await client.hasNewHolder(name) {
+            // The spool keeps what the outbox has had no room for, and passes it on now.
+            let isLast: Bool = try !Spool(in: await client.directory).hasOpenEntry(for: name)
+            try await BotGuards.failWaiting(for: name, on: client)
+            if isLast { break }
+            guard .now < end else { throw BotRefusal(.serviceUnavailable, "alerts for the former holder still wait") }
+            try await Task.sleep(for: .milliseconds(100))
+        }
         try await client.trust(name)
     }
 

@@ -57,6 +57,16 @@ struct Spool: Sendable {
         }
     }
 
+    func hasOpenEntry(for recipient: String) throws -> Bool {
+        try names().map { self[$0] }.contains { (entry: SpoolEntry) -> Bool in
+            do {
+                return try entry.end() == nil && entry.batch().recipient == recipient
+            } catch {
+                return false  // It is gone, or the worker will fail it.
+            }
+        }
+    }
+
     /// Deletes what killed processes have left half made or half deleted.
     func tidy() throws {
         for name in try allNames() where name.hasPrefix(".") {
