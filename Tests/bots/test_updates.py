@@ -231,7 +231,9 @@ def test_what_was_written_for_a_former_holder_fails_when_the_new_one_is_trusted(
     payslip = bot.call("sendMessage", chat_id=old, text="payslip")["message_id"]
     bot.take(lambda update: update.get("roost_event", {}).get("needs_trust"))
     bot.call("trustChat", chat_id="@carl")
-    assert bot.take(of_type("notDelivered"))[-1]["roost_event"]["message_id"] == payslip
+    event = bot.take(of_type("notDelivered"))[-1]["roost_event"]
+    assert event["message_id"] == payslip
+    refusal(bot.ask("sendMessage", chat_id=event["chat"]["id"], text="payslip again"), 403)
     bot.call("sendMessage", chat_id="@carl", text="welcome")
     holder.see("robot> welcome")
     assert "payslip" not in holder.printed()

@@ -141,7 +141,8 @@ export class Session {
         for (const entry of entries) {
             const isNew = announced?.includes(entry.key);
             events.push({ type: isNew ? "message" : "changed", message: await messageOf(entry, this.database) });
-            if (isNew && entry.event?.version) this.learnWriters(entry.chat).catch(() => {});
+            const isRule = entry.chat.startsWith("~") && (entry.note === "adminsWrite" || entry.note === "allWrite");
+            if (isNew && (isRule || entry.event?.version)) this.learnWriters(entry.chat).catch(() => {});
         }
         return events;
     }

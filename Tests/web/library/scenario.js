@@ -130,8 +130,8 @@ await ada.remove("ben", { from: group.id });
 same((await ada.add(["ben"], { to: group.id })).members.length, 2);
 const farewell = await ben.send("last words", { to: group.id });
 await ben.leave(group.id);
-same(["sent", "delivered", "read"].includes((await ben.messages(group.id)).find(({ id }) => id === farewell.id).status),
-    true);
+const { status } = (await ben.messages(group.id)).find(({ id }) => id === farewell.id) ?? {};
+same(["sent", "delivered", "read"].includes(status ?? ""), true);
 same((await ada.group(group.id)).members.length, 1);
 
 // A second device

@@ -168,6 +168,20 @@ def test_a_new_recovery_code_has_a_notice(app, bob):
     assert process.wait(PATIENCE) == 0
 
 
+def test_a_running_client_follows_a_new_rule_of_its_group(app, bob):
+    bob, url = bob
+    shutil.copy(HERE / "new-rule.js", app / "new-rule.mjs")
+    process = subprocess.Popen(
+        ["node", "--no-warnings", "new-rule.mjs", url], cwd=app, stdout=subprocess.PIPE, text=True)
+    bob.stack.enter_context(process)
+    bob.stack.callback(process.kill)
+    assert process.stdout.readline() == "registered\n"
+    chat(bob, "/group hens ruled", "hello")
+    assert process.stdout.readline() == "in the group\n"
+    chat(bob, "/to hens", "/admins-only on")
+    assert process.wait(PATIENCE) == 0
+
+
 def test_a_partner_cannot_stop_a_bot(app, start_cluster):
     [node] = start_cluster(1, slots=8).nodes
     shutil.copy(HERE / "partner.js", app / "partner.mjs")

@@ -31,6 +31,11 @@ package enum BotGuards {
         return session.keys.members(of: address)?.members.contains(session.user) != true
     }
 
+    /// Whether the person behind a name may have changed, and nobody has agreed to that.
+    package static func mayHaveOtherHolder(_ name: String, on client: isolated RoostClient) -> Bool {
+        client.hasNewHolder(name) || client.hasGoneBack(name)
+    }
+
     /// Fails all that waits for a name. It was written for the former holder.
     package static func failWaiting(for name: String, on client: isolated RoostClient) throws(Failure) {
         let isComplete: Bool = try client.step { (step: Step) -> Bool in

@@ -15,6 +15,11 @@ package enum BotRecords {
         let releasedAt: Int64
     }
 
+    private struct Setback: Codable {
+        var seenAt: Int64 = 0
+        var awaitsTrust: Bool = false
+    }
+
     package static func value<Value: Decodable & Sendable>(
         _ type: Value.Type, named name: String, of client: isolated RoostClient
     ) throws(Failure) -> Value? {
@@ -33,7 +38,7 @@ package enum BotRecords {
     package static func number(
         of name: String, at time: Date = .distantFuture, on client: isolated RoostClient
     ) throws(Failure) -> Int64 {
-        let release: Int64 = releaseTime(of: name, on: client)
+        let release: Int64 = try releaseTime(of: name, on: client)
         // This device knows only the latest release, so a former holder gets a number that nobody had.
         let holder: Holder = Holder(name: name, releasedAt: time < Date(milliseconds: release) ? release - 1 : release)
         var attempt: Int = 0
@@ -52,7 +57,7 @@ package enum BotRecords {
         _ number: Int64, on client: isolated RoostClient
     ) throws(Failure) -> (name: String, isCurrent: Bool)? {
         guard let holder = try value(Holder.self, named: "chat \(number)", of: client) else { return nil }
-        return (holder.name, holder.releasedAt == releaseTime(of: holder.name, on: client))
+        return (holder.name, try holder.releasedAt == releaseTime(of: holder.name, on: client))
     }
 
     /// Fetches a person's keys, which tell whether the name was given out again.
@@ -72,7 +77,16 @@ package enum BotRecords {
         }
     }
 
-    private static func releaseTime(of name: String, on client: isolated RoostClient) -> Int64 {
-        Address(name).flatMap { client.machine?.encryption.releaseTime(of: $0) }.map(Int64.init(remote:)) ?? 0
+    /// After the server has gone back to another identity, the name may have another holder too. That counts as a
+    /// release at the time when the gateway first sees it.
+    private static func releaseTime(of name: String, on client: isolated RoostClient) throws(Failure) -> Int64 {
+        guard let address = Address(name), !address.isGroup else { return 0 }
+        var setback: Setback = try value(Setback.self, named: "setback \(name)", of: client) ?? Setback()
+        if client.machine != nil, client.hasGoneBack(name) != setback.awaitsTrust {
+            setback.awaitsTrust.toggle()
+            if setback.awaitsTrust { setback.seenAt = try client.read { try $0.nodeTime } }
+            try set(setback, named: "setback \(name)", of: client)
+        }
+        return max(setback.seenAt, client.machine?.encryption.releaseTime(of: address).map(Int64.init(remote:)) ?? 0)
     }
 }

@@ -16,7 +16,7 @@ struct BotChats: Sendable {
                 throw BotRefusal.bad("chat not found: take the number from an update, or from getChat with @NAME")
             }
             guard chat.isCurrent else {
-                throw BotRefusal(.forbidden, "the account of this chat was deleted, and \(chat.name) has a new holder")
+                throw BotRefusal(.forbidden, "this number has ended, because \(chat.name) may have a new holder")
             }
             return chat.name
         }
@@ -35,8 +35,8 @@ struct BotChats: Sendable {
 
     /// Refuses a conversation in which a new message would fail, or would wait for a decision about a new holder.
     func checkWritable(_ name: String) async throws {
-        guard await !client.hasNewHolder(name) else {
-            throw BotRefusal(.forbidden, "\(name) has a new holder: call trustChat if you mean that person")
+        guard await !BotGuards.mayHaveOtherHolder(name, on: client) else {
+            throw BotRefusal(.forbidden, "\(name) may have a new holder: call trustChat if you mean that person")
         }
         guard name.hasPrefix("~"), await client.connection.isConnected, await BotGuards.mayBeOutside(name, on: client)
         else { return }
@@ -52,7 +52,9 @@ struct BotChats: Sendable {
     /// What was written before the device knew of a new holder must not reach that person.
     func trust(_ name: String) async throws {
         let end: ContinuousClock.Instant = .now + .seconds(30)
-        while await client.hasNewHolder(name) {
+        // Notes a server that has gone back, while the client still knows of it.
+        _ = try await BotRecords.number(of: name, on: client)
+        while await BotGuards.mayHaveOtherHolder(name, on: client) {
             // The spool keeps what the outbox has had no room for, and passes it on now.
             let isLast: Bool = try !Spool(in: await client.directory).hasOpenEntry(for: name)
             try await BotGuards.failWaiting(for: name, on: client)

@@ -85,11 +85,14 @@ struct BotWording: Sendable {
     }
 
     private func place(of message: Message) async throws -> Fields {
-        let time: Date = message.status == .waiting ? .distantFuture : message.time
+        var time: Date = message.status == .waiting ? .distantFuture : message.time
+        // A bot that repeats a failed message must not give it to the new holder.
+        if message.failure?.hasSuffix("has a new holder") == true { time = .distantPast }
         return [
             "message_id": .integer(message.id), "date": .integer(Int64(message.time.timeIntervalSince1970)),
             "chat": try await chats.chat(message.conversation, at: time),
-            "from": message.author.hasPrefix("~") ? nil : try await chats.person(message.author, at: time),
+            "from": message.author.hasPrefix("~")
+                ? nil : try await chats.person(message.author, at: message.isOwn ? .distantFuture : time),
         ]
     }
 
