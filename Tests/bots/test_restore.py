@@ -42,5 +42,3 @@ def test_the_number_of_a_later_holder_does_not_reach_the_former_one_who_is_back(
         bot.call("sendMessage", chat_id="@bob", text="you are back")
         former.see("robot> you are back")
         assert "payslip" not in former.printed()
-        with stage.database("robot") as database:
-            print(database.execute("SELECT * FROM setting WHERE name LIKE 'bot setback%'").fetchall())

@@ -18,4 +18,5 @@ INSERT OR REPLACE INTO setting VALUES
     ('bot chat 349515392974399', CAST('{"name":"robot","releasedAt":0}' AS BLOB)),
     ('bot chat 3190974256868119', CAST('{"name":"bob","releasedAt":0}' AS BLOB)),
     ('bot chat -3441585557696977', CAST('{"name":"~fb0ee7782000d503","releasedAt":0}' AS BLOB)),
+    ('bot setback sam', CAST('{"awaitsTrust":false,"seenAt":1799218528204}' AS BLOB)),
     ('bot group order-7', CAST('{"group":"~fb0ee7782000d503","invited":[],"request":["Order 7","bob"]}' AS BLOB));
