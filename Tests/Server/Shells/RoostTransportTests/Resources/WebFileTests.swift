@@ -11,7 +11,8 @@ import Testing
     private static func paths() throws -> [String] {
         let found = try FileManager.default.subpathsOfDirectory(atPath: folder.path)
         return found.filter { $0.contains(".") && !$0.hasSuffix(".d.ts") }
-            .filter { !$0.hasPrefix("dashboard/") && !["package.json", "tsconfig.json"].contains($0) }
+            .filter { !$0.hasPrefix("dashboard/") && !$0.hasPrefix("node/") }
+            .filter { !["package.json", "tsconfig.json"].contains($0) }
     }
 
     // Tests/web/served.js compares the contents.
