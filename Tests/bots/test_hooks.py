@@ -16,7 +16,7 @@ from harness.http_client import request
 from harness.operating import finish, run
 from harness.waiting import wait_for
 
-from .stage import refusal, upload
+from .stage import of_type, refusal, upload
 
 HOOKS = "--hook", "ops", "--hook", "@ann"
 FIRING = {
@@ -120,13 +120,14 @@ def test_a_form_gives_its_fields_and_its_files(bot, ann):
     assert ann.see(text="from a form") and ann.file("form.bin") == b"\0form"
 
 
-def test_an_alert_that_never_becomes_a_message_is_reported_on_standard_error(stage, bot):
+def test_an_alert_that_never_becomes_a_message_is_reported(stage, bot):
     nodes.register(stage.node, "tom")
     bot.restart("--hook", "@tom")
     stage.run("operator", "user", "delete", "tom", "--yes", "--data", stage.node.folder / "data")
     post(bot.hooks["@tom"], b"too late for tom")
     wait_for("the warning", lambda: "has not reached tom" in bot.log.read_text())
     assert "too late" not in bot.log.read_text()
+    assert "has not reached tom" in bot.take(of_type("notDelivered"))[-1]["roost_event"]["text"]
 
 
 @pytest.mark.needs("prometheus-alertmanager")

@@ -262,6 +262,27 @@ def test_alerts_that_the_outbox_had_no_room_for_do_not_reach_a_new_holder(stage,
     assert "payslip" not in holder.printed()
 
 
+def test_a_group_that_bars_the_bot_refuses_its_messages_and_changes(bot, bob):
+    bob.enter("/group hens robot", "welcome")
+    group = bot.take(with_text("welcome"))[-1]["message"]["chat"]["id"]
+    own = {"chat_id": group, "message_id": bot.call("sendMessage", chat_id=group, text="thanks")["message_id"]}
+    bob.see("thanks")
+    bob.enter("/admins-only on")
+    wait_for("the rule", lambda: bot.ask("sendMessage", chat_id=group, text="barred").status == 403)
+    bot.call("setMessageReaction", **own, reaction=[{"type": "emoji", "emoji": "👍"}])
+    bob.enter("/remove robot")
+    bot.take(lambda update: "left_chat_member" in update.get("message", {}))
+    assert "no longer in the group" in refusal(bot.ask("deleteMessage", **own), 403)
+
+
+def test_a_message_that_is_deleted_before_its_update_gives_one_event(bot, bob):
+    bob.enter("regret")
+    has_tick(bob, "regret")
+    bob.enter("/delete", "after the regret")
+    has_tick(bob, "after the regret")
+    assert len([*filter(of_type("deleted"), bot.take(with_text("after the regret")))]) == 1
+
+
 def test_a_message_that_fails_after_its_200_is_reported(stage, bot):
     leaving = stage.terminal("tom")
     chat = bot.call("sendMessage", chat_id="@tom", text="hello")["chat"]["id"]

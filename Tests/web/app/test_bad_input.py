@@ -87,7 +87,7 @@ def test_paste_of_10_mb_and_unknown_type(world):
 
     with mira.tampering(NEWER_TYPE):
         mira.say("Soup or salad?")
-        jonas.see(".msg", "made by a newer app")
+        jonas.see(".msg", "from a newer app")
     mira.tell(jonas, "Life goes on")
 
 

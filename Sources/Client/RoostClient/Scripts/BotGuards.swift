@@ -25,10 +25,15 @@ package enum BotGuards {
         try client.read { try $0.file(of: id) }.map { String(SHA256.hash64(Array($0.id.bytes)), radix: 16) }
     }
 
-    /// Whether this device has no sign that the account is in a group.
-    package static func mayBeOutside(_ group: String, on client: isolated RoostClient) -> Bool {
+    /// Whether this device has a sign that the account is out of a group, or may not write there.
+    package static func mayBeBarred(from group: String, on client: isolated RoostClient) throws(Failure) -> Bool {
         guard let address = Address(group), let session = client.machine?.encryption else { return false }
-        return session.keys.members(of: address)?.members.contains(session.user) != true
+        guard session.keys.members(of: address)?.members.contains(session.user) == true else { return true }
+        return try client.read { (history: History) -> Bool in
+            let last: RoostClient.Message? = try history.messages(in: group, limit: 1).first
+            return try last?.status == .failed || last?.note == .groupGone
+                || WriterRule(history).bars(.text(""), by: history.user, in: group)
+        }
     }
 
     /// Whether the person behind a name may have changed, and nobody has agreed to that.

@@ -50,6 +50,13 @@ package enum BotUpdates {
         }
     }
 
+    /// The failure of a message has its update already.
+    package static func add(_ failure: RoostClient.FailedSend, to client: isolated RoostClient) throws(Failure) {
+        guard failure.message == nil else { return }
+        let kind: Update.Kind = .unsent(conversation: failure.conversation, reason: failure.reason)
+        try client.step { try UpdateLog($0.history).insert(kind, of: nil, for: .bot) }
+    }
+
     package static func dropAll(of client: isolated RoostClient) throws(Failure) {
         try client.step { try confirm(upTo: .max, of: client, in: $0) }
     }

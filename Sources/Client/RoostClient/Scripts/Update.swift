@@ -11,12 +11,14 @@ package struct Update: Sendable {
         case reaction(by: String, old: String?, new: String?, time: Int64)
         /// An own message will not reach all its readers.
         case lost
+        /// The same for an alert that never became a message, or a file that a reader cannot get.
+        case unsent(conversation: String, reason: String)
         case notice(RoostClient.Notice)
     }
 
     package let id: Int64
     package let kind: Kind
-    /// As it is now; `nil` for a notice.
+    /// As it is now; `nil` for a notice, and for what was never a message.
     package let message: Message?
 }
 

@@ -121,6 +121,8 @@ struct UpdateLog {
 
     private func changes(from before: Message?, to message: Message) throws -> [Update.Kind] {
         guard let before, before.body != .waiting else { return message.isOwn ? [] : UpdateLog.arrival(of: message) }
+        // The arrival would show the deletion too.
+        if message.body == .deleted, try readers().contains(.bot) { try remove(.message, of: message.id, for: .bot) }
         if before.body != message.body { return [.changed] }
         if before.note != message.note, !message.isOwn { return [.message] }
         return try reactions(from: before, to: message)
@@ -143,7 +145,7 @@ struct UpdateLog {
             switch kind {
             case .message: nil
             case .reaction(let name, _, _, _): name
-            case .changed, .lost, .notice: ""
+            case .changed, .lost, .unsent, .notice: ""
             }
         if let message, person ?? "" == "" { try remove(kind, of: message, for: reader) }
         try history.run(

@@ -34,18 +34,24 @@ struct BotChats: Sendable {
     }
 
     /// Refuses a conversation in which a new message would fail, or would wait for a decision about a new holder.
-    func checkWritable(_ name: String) async throws {
+    func checkWritable(_ name: String, isChange: Bool = false) async throws {
         guard await !BotGuards.mayHaveOtherHolder(name, on: client) else {
             throw BotRefusal(.forbidden, "\(name) may have a new holder: call trustChat if you mean that person")
         }
-        guard name.hasPrefix("~"), await client.connection.isConnected, await BotGuards.mayBeOutside(name, on: client)
+        guard name.hasPrefix("~"), await client.connection.isConnected,
+            try await BotGuards.mayBeBarred(from: name, on: client)
         else { return }
+        let group: RoostClient.Group
         do {
-            _ = try await client.group(name)
+            group = try await client.group(name)
         } catch {
             // After other failures the message can wait.
             guard case .refused("UNKNOWN_GROUP", _) = error else { return }
             throw BotRefusal(.forbidden, "this account is no longer in the group \(name)")
+        }
+        // Members may still react, and the client knows which changes they may make.
+        guard isChange || !group.isAdminsOnly || group.members.contains(where: { $0.user == user && $0.isAdmin }) else {
+            throw BotRefusal(.forbidden, "only admins can write in the group \(name)")
         }
     }
 

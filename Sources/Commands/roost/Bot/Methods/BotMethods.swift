@@ -179,7 +179,9 @@ struct BotMethods: Sendable {
     }
 
     private func target(_ options: BotOptions) async throws -> Message {
-        try await message(try options.need("message_id", options.integer), in: try await conversation(options))
+        let chat: String = try await conversation(options)
+        try await chats.checkWritable(chat, isChange: true)
+        return try await message(try options.need("message_id", options.integer), in: chat)
     }
 
     private func editMessageText(_ options: BotOptions) async throws -> JSONValue {

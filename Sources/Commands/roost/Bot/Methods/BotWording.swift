@@ -23,6 +23,9 @@ struct BotWording: Sendable {
         let value: JSONValue
         switch (update.kind, update.message) {
         case (.notice(let notice), _): value = try await event(notice)
+        case (.unsent(let name, let reason), _):
+            // Nothing tells which holder of the name was meant, so there is no number.
+            value = .object(["type": .text("notDelivered"), "text": .text("it has not reached \(name): \(reason)")])
         case (_, nil): value = .null
         case (.reaction(let name, let old, let new, let time), let message?):
             let date: Date = Date(timeIntervalSince1970: Double(time) / 1000)
