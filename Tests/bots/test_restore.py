@@ -2,6 +2,10 @@
 
 import shutil
 
+import pytest
+
+from harness import network
+from harness.operating import finish
 from terminal.test_failures import give_out_again
 
 from .stage import Stage, refusal, with_text
@@ -11,8 +15,9 @@ def needs_trust(update):
     return update.get("roost_event", {}).get("needs_trust")
 
 
-def test_the_number_of_a_later_holder_does_not_reach_the_former_one_who_is_back(roost, port):
-    with Stage(roost, port) as stage:
+@pytest.mark.parametrize("trusts_in", ["gateway", "chat"])
+def test_the_number_of_a_later_holder_does_not_reach_the_former_one_who_is_back(roost, trusts_in):
+    with network.free_ports() as port, Stage(roost, port) as stage:
         bot, former, node = stage.gateway("robot").start(), stage.terminal("bob"), stage.node
         data, backups = node.folder / "data", stage.folder / "backups"
         former.write("robot", "I am the first")
@@ -24,20 +29,31 @@ def test_the_number_of_a_later_holder_does_not_reach_the_former_one_who_is_back(
         later.write("robot", "I am the second")
         number = bot.take(with_text("I am the second"))[-1]["message"]["from"]["id"]
         bot.call("trustChat", chat_id=number)
-        bot.call("sendMessage", chat_id=number, text="welcome")
+        welcome = bot.call("sendMessage", chat_id=number, text="welcome")["message_id"]
         later.see("robot> welcome")
         later.leave()
         bot.call("deleteWebhook", drop_pending_updates=True)
 
         node.kill()
+        if trusts_in == "gateway":
+            bot.call("editMessageText", chat_id=number, message_id=welcome, text="payslip as an edit")
+        else:
+            bot.kill()
         shutil.rmtree(data)
         node.start()
         node.wait_until_ready("/livez")
         stage.run("operator", "restore", backups, "--expect", 1, "--data", data)
         former = stage.terminal("bob")
-        bot.ask("sendMessage", chat_id=number, text="payslip")
-        bot.take(needs_trust)
-        bot.call("trustChat", chat_id="@bob")
+        if trusts_in == "gateway":
+            bot.ask("sendMessage", chat_id=number, text="payslip")
+            bot.take(needs_trust)
+            bot.call("trustChat", chat_id="@bob")
+            failed = bot.take(lambda update: update.get("roost_event", {}).get("message_id") == welcome)[-1]
+            refusal(bot.ask("sendMessage", chat_id=failed["roost_event"]["chat"]["id"], text="payslip instead"), 403)
+        else:
+            chat = stage.command("chat", "robot", device="robot")
+            assert "no longer wait" in finish(*chat, input="/safety bob\n/trust bob\n/trust bob\n").stdout
+            bot.start()
         refusal(bot.ask("sendMessage", chat_id=number, text="payslip"), 403)
         bot.call("sendMessage", chat_id="@bob", text="you are back")
         former.see("robot> you are back")

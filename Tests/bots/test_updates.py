@@ -239,6 +239,21 @@ def test_what_was_written_for_a_former_holder_fails_when_the_new_one_is_trusted(
     assert "payslip" not in holder.printed()
 
 
+def test_a_file_that_waits_for_its_upload_is_reported_at_the_trust(stage, bot):
+    former = stage.terminal("eve")
+    bot.call("sendMessage", chat_id="@eve", text="for the first")
+    former.see("for the first")
+    former.leave()
+    give_out_again(stage.node, "eve")
+    stage.terminal("eve-second").write("robot", "I am the second eve")
+    bot.take(lambda update: update.get("roost_event", {}).get("needs_trust"))
+    stage.node.kill()
+    stage.run("robot", "send", "@eve", "--file", __file__, "--timeout", 1, code=75)
+    bot.call("trustChat", chat_id="@eve")
+    assert "has not reached eve" in bot.take(of_type("notDelivered"))[-1]["roost_event"]["text"]
+    stage.revive()
+
+
 @pytest.mark.long
 def test_alerts_that_the_outbox_had_no_room_for_do_not_reach_a_new_holder(stage, bot):
     former = stage.terminal("dan")
@@ -298,10 +313,10 @@ def test_a_message_that_fails_after_its_200_is_reported(stage, bot):
 
 def test_a_message_that_has_expired_on_the_nodes_is_missed(stage, bot):
     brief = stage.terminal("kim")
-    brief.to("robot", "/disappear 1s", "hello")
+    brief.to("robot", "hello")
     has_tick(brief, "hello")
     bot.kill()
-    brief.enter("too brief")
+    brief.enter("/disappear 1s", "too brief")
     brief.see("expired")
     brief.enter("/disappear off", "afterwards")
     assert bot.start().take(of_type("missed"))[-1]["roost_event"]["chat"]["username"] == "kim"

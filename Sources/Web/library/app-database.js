@@ -119,13 +119,14 @@ export class AppDatabase extends Database {
         }, { durability: "strict" });
     }
 
-    /** @returns {Promise<number>} Without what the device sends by itself. */
-    unsentCount() {
+    /** @param {string} [chat] @returns {Promise<number>} Without what the device sends by itself. */
+    unsentCount(chat) {
         return this.write(["tasks", "records"], async (tasks) => {
             const records = tasks.transaction.objectStore("records");
             const drafts = await result(records.getAll(IDBKeyRange.bound("draft ", "draft!")));
             const waiting = await result(tasks.getAll());
-            return waiting.filter(({ to }) => to).length + drafts.filter(({ seed }) => seed).length;
+            const unsent = [...waiting, ...drafts.filter(({ seed }) => seed)];
+            return unsent.filter(({ to }) => to && to === (chat ?? to)).length;
         }, { durability: "relaxed" });
     }
 

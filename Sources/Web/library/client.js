@@ -268,8 +268,8 @@ export class Client {
 
     /** @type {Declared["leave"]} */
     leave(group) {
-        return this.#do(async ({ api }) => {
-            const isSent = async () => (await this.messages(group, {})).every(({ status }) => status !== "waiting");
+        return this.#do(async ({ api, database }) => {
+            const isSent = async () => await database.unsentCount(group) === 0;
             // A message that cannot go must not keep the person in the group. It fails afterwards.
             await this.#within(waitMaxMs, "", isSent).catch(() => {});
             await api.delete(`groups/${checkedName(group)}/members/${this.user}`);

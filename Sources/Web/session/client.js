@@ -122,8 +122,8 @@ export async function openClient(options) {
         },
         /** @param {string} to The nodes keep a file by the lifetime of its message, which the backlog may change. */
         async uploadLifetimeS(to) {
-            // The wait has a limit, and a leader of release 0.7 lacks it. The known lifetime must then do.
-            await commands.awaitBacklog().catch(() => {});
+            // The second call is for the next leader. One of release 0.7 lacks it: the known lifetime must then do.
+            await commands.awaitBacklog().catch(() => commands.awaitBacklog()).catch(() => {});
             return (await database.chat(to))?.lifetimeS;
         },
         /** @param {string} to @param {import("../encryption/content.js").Content} content A signal of a call. */

@@ -36,6 +36,7 @@ extension RoostClient {
                 throw Failure.invalid(reason: "compare the current safety number with \(user) first")
             }
             if isVerified { try step.history.dismiss(.newIdentity(user: user, needsTrust: true)) }
+            if isVerified { try BotRecords.willAgree(to: user, on: self, in: step.history) }
             machine?.verify(name, isVerified: isVerified)
             if machine?.encryption.isBlocked(name) == false { questions.answer(about: name, machine?.encryption) }
         }
@@ -70,6 +71,7 @@ extension RoostClient {
             throw .invalid(reason: "the keys of \(user) have changed since the warning: check again, then trust them")
         }
         try step { step in
+            try BotRecords.willAgree(to: conversation, on: self, in: step.history)
             machine?.agree(to: address, now: now)
             try answered.forEach(step.history.dismiss)
         }

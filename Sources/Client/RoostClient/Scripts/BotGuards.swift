@@ -1,5 +1,6 @@
 import Foundation
 import GRDB
+import RoostConnection
 import RoostCore
 import RoostDevice
 import RoostEncryption
@@ -44,13 +45,19 @@ package enum BotGuards {
     /// Fails all that waits for a name. It was written for the former holder.
     package static func failWaiting(for name: String, on client: isolated RoostClient) throws(Failure) {
         let isComplete: Bool = try client.step { (step: Step) -> Bool in
+            let reason: String = "the name \(name) has a new holder"
+            for file in try step.history.fileExchange().outgoing where file.to == name && file.repeatedMessage == nil {
+                try step.history.keep(
+                    RoostClient.FailedSend(
+                        file.name, to: name, reason: reason, batch: file.copy?.batch, hadEvent: false))
+            }
             try client.cancelUploads(to: name, in: step)
             var isComplete: Bool = true
-            for entry in try step.history.outbox(where: "conversation = ? AND message IS NOT NULL", [name]) {
+            for entry in try step.history.outbox(where: "conversation = ? AND coalesce(message, target)", [name]) {
                 if let draft = entry.draft, client.machine?.withdraw(draft) != true {
                     isComplete = false
                 } else {
-                    try step.history.fail(entry, reason: "the name \(name) has a new holder")
+                    try step.history.fail(entry, reason: reason)
                 }
             }
             return isComplete

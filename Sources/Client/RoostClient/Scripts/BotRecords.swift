@@ -16,8 +16,7 @@ package enum BotRecords {
     }
 
     private struct Setback: Codable {
-        var seenAt: Int64 = 0
-        var awaitsTrust: Bool = false
+        let seenAt: Int64
     }
 
     package static func value<Value: Decodable & Sendable>(
@@ -77,16 +76,16 @@ package enum BotRecords {
         }
     }
 
-    /// After the server has gone back to another identity, the name may have another holder too. That counts as a
-    /// release at the time when the gateway first sees it.
+    /// Call it before the person agrees to a name's keys. An identity that has gone back may be another holder's, so
+    /// that counts as a release. Until then nothing passes, and the later identity may return.
+    static func willAgree(to name: String, on client: isolated RoostClient, in history: History) throws {
+        guard client.hasGoneBack(name), try UpdateLog(history).readers().contains(.bot) else { return }
+        try history.setValue(Setback(seenAt: try history.nodeTime), named: "bot setback \(name)")
+    }
+
     private static func releaseTime(of name: String, on client: isolated RoostClient) throws(Failure) -> Int64 {
         guard let address = Address(name), !address.isGroup else { return 0 }
-        var setback: Setback = try value(Setback.self, named: "setback \(name)", of: client) ?? Setback()
-        if client.machine != nil, client.hasGoneBack(name) != setback.awaitsTrust {
-            setback.awaitsTrust.toggle()
-            if setback.awaitsTrust { setback.seenAt = try client.read { try $0.nodeTime } }
-            try set(setback, named: "setback \(name)", of: client)
-        }
-        return max(setback.seenAt, client.machine?.encryption.releaseTime(of: address).map(Int64.init(remote:)) ?? 0)
+        let setback: Int64 = try value(Setback.self, named: "setback \(name)", of: client)?.seenAt ?? 0
+        return max(setback, client.machine?.encryption.releaseTime(of: address).map(Int64.init(remote:)) ?? 0)
     }
 }

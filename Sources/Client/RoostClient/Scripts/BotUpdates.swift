@@ -54,7 +54,10 @@ package enum BotUpdates {
     package static func add(_ failure: RoostClient.FailedSend, to client: isolated RoostClient) throws(Failure) {
         guard failure.message == nil else { return }
         let kind: Update.Kind = .unsent(conversation: failure.conversation, reason: failure.reason)
-        try client.step { try UpdateLog($0.history).insert(kind, of: nil, for: .bot) }
+        try client.step { (step: Step) in
+            try UpdateLog(step.history).insert(kind, of: nil, for: .bot)
+            try step.history.acknowledge([failure])
+        }
     }
 
     package static func dropAll(of client: isolated RoostClient) throws(Failure) {

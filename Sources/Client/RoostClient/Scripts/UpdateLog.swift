@@ -145,7 +145,9 @@ struct UpdateLog {
             switch kind {
             case .message: nil
             case .reaction(let name, _, _, _): name
-            case .changed, .lost, .unsent, .notice: ""
+            // No person has this name. Failed alerts must not push a notice out.
+            case .unsent: "~"
+            case .changed, .lost, .notice: ""
             }
         if let message, person ?? "" == "" { try remove(kind, of: message, for: reader) }
         try history.run(

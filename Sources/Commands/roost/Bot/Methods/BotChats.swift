@@ -58,8 +58,6 @@ struct BotChats: Sendable {
     /// What was written before the device knew of a new holder must not reach that person.
     func trust(_ name: String) async throws {
         let end: ContinuousClock.Instant = .now + .seconds(30)
-        // Notes a server that has gone back, while the client still knows of it.
-        _ = try await BotRecords.number(of: name, on: client)
         while await BotGuards.mayHaveOtherHolder(name, on: client) {
             // The spool keeps what the outbox has had no room for, and passes it on now.
             let isLast: Bool = try !Spool(in: await client.directory).hasOpenEntry(for: name)

@@ -58,13 +58,16 @@ actor BotFiles {
             }
             return try await client.sendFile(at: urls[0], to: conversation, removingMetadata: removingMetadata)
         }
-        _ = try await withTimeout(BotFiles.patience) { try await client.waitForUpload(transfer) }
-        // Only the end of the transfer tells whether it was taken back in time.
-        try await client.cancel(transfer)
         do {
+            _ = try await withTimeout(BotFiles.patience) { try await client.waitForUpload(transfer) }
+            // Only the end of the transfer tells whether it was taken back in time.
+            try await client.cancel(transfer)
             return try await client.waitForUpload(transfer)
         } catch {
-            guard error == .cancelled else { throw error }
+            // The answer tells of the failure. With `notDelivered` too, a bot would repeat the file twice.
+            try await client.acknowledge(
+                client.failedSends().filter { $0.subject == transfer.name && $0.conversation == conversation })
+            guard error as? RoostClient.Failure == .cancelled else { throw error }
             throw BotRefusal(.serviceUnavailable, "the nodes have not taken the file in time, so nothing was sent")
         }
     }

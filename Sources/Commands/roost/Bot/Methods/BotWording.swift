@@ -120,7 +120,10 @@ struct BotWording: Sendable {
         case .newIdentity(let user, _), .hasNoKeys(let user): name = user
         case .changeFailed(let id, _), .changeTooLate(let id):
             fields["message_id"] = .integer(id)
-            name = try await chats.client.message(id)?.conversation
+            // By now the name may have another holder, who must not get the text that a bot sends instead.
+            if let message = try await chats.client.message(id) {
+                fields["chat"] = try await place(of: message)["chat"]
+            }
         default: break
         }
         if let name { fields["chat"] = try await chats.chat(name) }
