@@ -59,9 +59,9 @@ struct BotMethods: Sendable {
 
     /// The Bot API ignores the case of a method's name.
     func call(_ name: String, _ options: BotOptions) async throws -> JSONValue {
-        let wanted: String = name.lowercased()
-        guard let method = BotMethods.table.first(where: { $0.key.lowercased() == wanted })?.value else {
-            let list: String = BotMethods.table.keys.sorted().joined(separator: ", ")
+        let table: [String: Method] = BotMethods.table
+        guard let method = table[name] ?? table.first(where: { $0.key.lowercased() == name.lowercased() })?.value else {
+            let list: String = table.keys.sorted().joined(separator: ", ")
             throw BotRefusal(.notFound, "\(name.prefix(100)) is not supported. The gateway has the methods: \(list)")
         }
         try options.check(against: method.options)

@@ -5,10 +5,13 @@ import RoostClient
 actor BotPolling {
     private static let allowedName: String = "allowedUpdates"
     private static let secondsMax: Int64 = 300
+    /// Each answer costs syncs and a read receipt. So a busy bot gets its updates in portions, and a quiet one at once.
+    private static let spacing: Duration = .milliseconds(20)
 
     private let wording: BotWording
     private var waiting: Task<Void, any Error>?
     private var calls: Int = 0
+    private var nextPortion: ContinuousClock.Instant = .now
 
     init(wording: BotWording) { self.wording = wording }
 
@@ -24,6 +27,7 @@ actor BotPolling {
         let call: Int = calls
         waiting?.cancel()
         let allowed: [String] = try await allowedUpdates(given)
+        if .now < nextPortion { try await Task.sleep(until: nextPortion) }
         while calls == call {
             let updates: [Update] = try await BotUpdates.exchange(offset: offset, limit: limit, of: client) {
                 // Libraries make the list by themselves, and do not know Roost's events.
@@ -32,6 +36,7 @@ actor BotPolling {
                     || (allowed.isEmpty ? field != "message_reaction" : allowed.contains(field))
             }
             if !updates.isEmpty || .now >= end {
+                if !updates.isEmpty, updates.count < limit { nextPortion = .now + BotPolling.spacing }
                 var list: [JSONValue] = []
                 for update in updates { list.append(try await wording.update(update)) }
                 return .list(list)
