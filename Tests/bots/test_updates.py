@@ -311,6 +311,23 @@ def test_a_message_that_fails_after_its_200_is_reported(stage, bot):
     assert "too late" not in bot.log.read_text()
 
 
+def test_an_own_message_that_expires_is_reported_with_the_id_that_it_had(stage, bot):
+    away = stage.terminal("lea")
+    away.to("robot", "hello", "/disappear 1s")
+    bot.take(of_type("info"))
+    away.leave()
+    sent = bot.call("sendMessage", chat_id="@lea", text="brief")["message_id"]
+    assert bot.take(of_type("notDelivered"))[-1]["roost_event"]["message_id"] == sent
+
+
+def test_a_message_whose_author_is_gone_before_it_opens_is_announced(stage, bot):
+    bot.kill()
+    stage.run("max", "send", "robot", "my first and last", "--user", "max", "--node", stage.node.url, "--register")
+    give_out_again(stage.node, "max")
+    stage.terminal("max-second")
+    assert bot.start().take(of_type("waiting"))[-1]["roost_event"]["from"]["username"] == "max"
+
+
 def test_a_message_that_has_expired_on_the_nodes_is_missed(stage, bot):
     brief = stage.terminal("kim")
     brief.to("robot", "hello")

@@ -207,6 +207,15 @@ class Talking(Globe):
         self.assertEqual(post(self.asia, "password-reset", code=old), "BAD_RESET_LINK")
         self.assertEqual(post(self.asia, "password-reset", code=new, password="another horse"), {"user": "guest"})
 
+    def test_a_reset_link_does_not_work_again_after_a_move_there_and_back(self) -> None:
+        nodes.register(self.europe, "rover")
+        left = admin(self.europe, "users/rover/reset", {})["code"]
+        for region in "asia", "europe":
+            self.operate(self.europe, "user", "move", "rover", "--region", region)
+            self.assertEqual(post(self.asia, "password-reset", code=left), "BAD_RESET_LINK")
+        new = admin(self.asia, "users/rover/reset", {})["code"]
+        self.assertEqual(post(self.asia, "password-reset", code=new, password="another horse"), {"user": "rover"})
+
     def test_a_single_sign_on_leads_to_one_account(self) -> None:
         def sign_on(node: nodes.Node) -> dict[str, str]:
             secret = encode(nodes.RANDOM.randbytes(32))

@@ -54,6 +54,7 @@ extension History {
                 SELECT conversation, ?, time, hash, ?, lifetime, sentOn, sentNumber, isLocal FROM vanished WHERE id = ?
                 """, [user, try History.json(Message.Body.deleted), row["id"] as Int64])
             let line = db.lastInsertedRowID
+            effects.trail.formerIDs[line] = row["id"] as Int64
             try run("DELETE FROM vanished WHERE id = ?", [row["id"] as Int64])
             _ = try show(mark, on: line)
             try report(line, as: RoostClient.Event.message)

@@ -12,13 +12,11 @@ package enum BotUpdates {
             let log: UpdateLog = UpdateLog(history)
             try log.add(.bot)
             let sql: String = """
-                SELECT id FROM message WHERE isUnread = 1 AND body IS NOT ? AND NOT EXISTS (
+                SELECT id FROM message WHERE isUnread = 1 AND NOT EXISTS (
                     SELECT 1 FROM scriptUpdate WHERE message = message.id AND reader = 'bot' AND person IS NULL)
                 ORDER BY id
                 """
-            for id in try history.numbers(sql, [try History.json(RoostClient.Message.Body.waiting)]) {
-                try log.insert(.message, of: id, for: .bot)
-            }
+            for id in try history.numbers(sql) { try log.insert(.message, of: id, for: .bot) }
         }
     }
 

@@ -11,6 +11,8 @@ package struct Update: Sendable {
         case reaction(by: String, old: String?, new: String?, time: Int64)
         /// An own message will not reach all its readers.
         case lost
+        /// The same for a message that had disappeared here. A line with another id stands for it.
+        case vanished(id: Message.ID)
         /// The same for an alert that never became a message, or a file that a reader cannot get.
         case unsent(conversation: String, reason: String)
         case notice(RoostClient.Notice)

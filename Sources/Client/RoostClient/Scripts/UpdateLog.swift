@@ -18,6 +18,8 @@ struct UpdateLog {
     struct Trail {
         fileprivate var before: [Message.ID: Message] = [:]
         fileprivate var local: Set<Message.ID> = []
+        /// For the line that tells of a lost message that had disappeared: the id which that message had.
+        var formerIDs: [Message.ID: Message.ID] = [:]
 
         mutating func willChange(_ message: Message?, isLocal: Bool) {
             guard let message else { return }
@@ -82,6 +84,8 @@ struct UpdateLog {
             switch event {
             case .notice(let notice): forBot = [.notice(notice)]
             case .tick(let message): (subject, forBot) = (message, UpdateLog.loss(of: message))
+            case .message(let line) where trail.formerIDs[line.id] != nil && line.isFromThisDevice:
+                (subject, forBot) = (line, [.vanished(id: trail.formerIDs[line.id] ?? line.id)])
             case .message(let message):
                 subject = message
                 let before: Message? = trail.before.updateValue(message, forKey: message.id)
@@ -113,10 +117,9 @@ struct UpdateLog {
         message.isFromThisDevice && (message.status ?? .waiting) >= .expired ? [.lost] : []
     }
 
-    /// A message that is waiting comes again when it opens, or turns out to be unreadable.
+    /// A message that is waiting comes again when it opens, or turns out to be unreadable. That can take hours.
     private static func arrival(of message: Message) -> [Update.Kind] {
-        guard !message.isOwn || message.isNoteFromElsewhere else { return loss(of: message) }
-        return message.body == .waiting ? [] : [.message]
+        !message.isOwn || message.isNoteFromElsewhere ? [.message] : loss(of: message)
     }
 
     private func changes(from before: Message?, to message: Message) throws -> [Update.Kind] {
@@ -147,7 +150,7 @@ struct UpdateLog {
             case .reaction(let name, _, _, _): name
             // No person has this name. Failed alerts must not push a notice out.
             case .unsent: "~"
-            case .changed, .lost, .notice: ""
+            case .changed, .lost, .vanished, .notice: ""
             }
         if let message, person ?? "" == "" { try remove(kind, of: message, for: reader) }
         try history.run(

@@ -34,6 +34,10 @@ struct BotWording: Sendable {
                 "user": try await chats.person(name, at: date), "date": .integer(time / 1000),
                 "old_reaction": BotWording.reactions(old), "new_reaction": BotWording.reactions(new),
             ])
+        case (.vanished(let id), let line?):
+            var fields: [String: JSONValue] = try await event(.lost, line).fields ?? [:]
+            fields["message_id"] = .integer(id)
+            value = .object(fields)
         case (_, let message?) where field == "roost_event": value = try await event(update.kind, message)
         case (_, let message?): value = try await self.message(message)
         }
@@ -104,6 +108,7 @@ struct BotWording: Sendable {
             switch message.body {
             case _ where kind == .lost:
                 ("notDelivered", message.failure ?? message.loss?.description ?? "it has expired")
+            case .waiting: ("waiting", message.text)
             case .deleted: ("deleted", message.text)
             case .missing, .unreadable: ("missed", message.text)
             case .text, .file: (message.note?.rawValue ?? "info", "only admins may write in this group")

@@ -15,6 +15,8 @@ extension Admission {
         let expiresAtMs: UInt64
         /// The home's last restore or rewind when the link was made; 0 for none. Release 0.7 leaves it out.
         let restoredAtMs: WallTime?
+        /// The version of the user's ``HomeMark`` then; 0 for none. Release 0.7 leaves it out.
+        let homeVersion: UInt64?
 
         /// A restore may have undone the link's use.
         func isNewer(thanRestoreAt time: WallTime) -> Bool {
@@ -36,10 +38,12 @@ extension Admission {
     package func newResetLink(for account: Account, until end: UInt64) async throws -> ResetLink {
         let name: String = account.name.text
         let secret = LinkSecret(random: random)
+        let home: any RegisterService = try await registers.home(of: Address(account.name))
         let link: Link = Link(
             secretHash: secret.hash, salt: Data(account.password.salt), expiresAtMs: end,
-            restoredAtMs: try await lastRestore(of: account.name))
-        try await registers.home(of: Address(account.name)).update(Link.self, key: name) { $0 = link }
+            restoredAtMs: try await lastRestore(of: account.name),
+            homeVersion: try await home.homeMark(of: account.name)?.version ?? 0)
+        try await home.update(Link.self, key: name) { $0 = link }
         let code = "\(name).\(secret.text)"
         return ResetLink(user: name, code: code, link: "\(publicURL)/#reset=\(code)", expiresAtMs: end)
     }
@@ -52,8 +56,7 @@ extension Admission {
 
     /// Whether the account has a link that still works.
     package func hasResetLink(_ account: Account) async throws -> Bool {
-        let home: any RegisterService = try await registers.home(of: Address(account.name))
-        guard let link = try await home.record(Link.self, key: account.name.text) else { return false }
+        guard let link = try await link(of: account.name) else { return false }
         return link.isNewer(thanRestoreAt: try await lastRestore(of: account.name))
             && WallClock.now.milliseconds < link.expiresAtMs && link.salt == Data(account.password.salt)
     }
@@ -62,7 +65,7 @@ extension Admission {
         let code: [UInt8] = LinkSecret.code(in: pasted)
         guard let dot = code.lastIndex(of: UInt8(ascii: ".")), let secret = LinkSecret(code[(dot + 1)...]),
             let name = UserName(String(decoding: code[..<dot], as: UTF8.self)),
-            let link = try await registers.home(of: Address(name)).record(Link.self, key: name.text),
+            let link = try await link(of: name),
             link.secretHash == secret.hash,
             WallClock.now.milliseconds < link.expiresAtMs, let account = try await access.account(named: name),
             account.isPerson, Data(account.password.salt) == link.salt
@@ -71,6 +74,14 @@ extension Admission {
         guard link.isNewer(thanRestoreAt: try await lastRestore(of: name)) else { throw .resetLinkBeforeRestore }
         guard account.state == .active else { throw .accountDisabled }
         return account
+    }
+
+    /// A link stays behind when its user moves. It must not work again when the user comes back.
+    private func link(of name: UserName) async throws(Denial) -> Link? {
+        let home: any RegisterService = try await registers.home(of: Address(name))
+        guard let link = try await home.record(Link.self, key: name.text) else { return nil }
+        guard let version = link.homeVersion else { return link }
+        return try await (home.homeMark(of: name)?.version ?? 0) == version ? link : nil
     }
 
     /// Throws if the user's home cannot say.

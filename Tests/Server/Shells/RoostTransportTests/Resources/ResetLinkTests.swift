@@ -26,9 +26,12 @@ struct ResetLinkTests {
 
     private let registers = MemoryRegisters()
 
-    init() async throws {
+    init() async throws { try await store("reset-link") }
+
+    private func store(_ name: String) async throws {
         let tests = (0..<5).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
-        let sample = Array(try Data(contentsOf: tests.appending(path: "released/records/reset-link")))
+        let sample = Array(try Data(contentsOf: tests.appending(path: "released/records/\(name)")))
+        try await registers.update(OldLink.self, key: "ada") { $0 = nil }
         _ = await registers.perform(.change(OldLink.address(of: "ada"), .replace([], with: sample)))
     }
 
@@ -45,6 +48,26 @@ struct ResetLinkTests {
     @Test func `the sample works until the next restore`() async throws {
         #expect(try await works(afterRestoreAt: 1_700_000_000_000))
         #expect(try await works(afterRestoreAt: 1_700_000_000_001) == false)
+    }
+
+    @Test func `the sample with the version of a home works until a move`() async throws {
+        try await store("reset-link-home")
+        #expect(try await works(afterRestoreAt: nil))
+        let mark = HomeMark(version: 2, region: ClusterID(high: 1, low: 1), stage: .here)
+        _ = await registers.perform(
+            .change(try #require(Address("ada")).part(.home), .replace([], with: mark.encode())))
+        #expect(try await works(afterRestoreAt: nil) == false)
+    }
+
+    @Test func `TEMP`() async throws {
+        let account = Account(
+            name: try #require(UserName("ada")),
+            password: .init(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2]), devices: [])
+        let admission = Admission(
+            registers: registers, passwords: QuickPasswords(), limits: RequestLimits(RequestRates()))
+        _ = try await admission.newResetLink(for: account, until: 4_102_444_800_000)
+        guard case .value(let bytes) = await registers.perform(.read(OldLink.address(of: "ada"))) else { return }
+        try Data(bytes).write(to: URL(filePath: "/tmp/me/reset-link-home"))
     }
 
     @Test func `a link in the older format counts as made 30 days before its expiry`() async throws {
