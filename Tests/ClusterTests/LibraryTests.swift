@@ -231,13 +231,18 @@ extension ClusterProcessTests {
                     "CREATE TRIGGER full BEFORE INSERT ON record BEGIN SELECT raise(FAIL, 'full'); END", on: "bob")
                 try await alice.send("two", to: "bob")
                 try await bob.reports { if case .notice(.delayed) = $0 { true } else { false } }
+                // Until the client has caught up, a text only waits in the outbox.
+                try await apps.execute(
+                    "CREATE TRIGGER fuller BEFORE INSERT ON outbox BEGIN SELECT raise(FAIL, 'full'); END", on: "bob")
                 await #expect(throws: RoostClient.Failure.self) { try await bob.send("lost", to: "alice") }
+                try await apps.execute("DROP TRIGGER fuller", on: "bob")
+                try await bob.send("kept", to: "alice")
                 try await alice.has("two") { $0.status == .sent }
                 try await apps.execute("DROP TRIGGER full", on: "bob")
                 try await bob.has("two")
                 try await bob.send("three", to: "alice")
                 try await alice.has("three")
-                #expect(try await alice.texts(in: "bob") == ["one", "two", "three"])
+                #expect(try await alice.texts(in: "bob") == ["one", "two", "kept", "three"])
                 for client in [alice, bob] { #expect(await client.decryptionFailures == [:]) }
             }
         }

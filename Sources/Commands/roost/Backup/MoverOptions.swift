@@ -2,6 +2,7 @@ import ArgumentParser
 import RoostAPI
 import RoostBackup
 import RoostCore
+import RoostNode
 
 /// Where the restore of a region finds the people who have moved into it since its backup.
 struct MoverOptions: ParsableArguments {
