@@ -25,13 +25,15 @@ def test_the_secrets_the_numbers_and_the_updates_of_the_sample_open(stage):
     assert (bot.token, bot.hooks) == (TOKEN, {"@bob": f"{bot.url}/hooks/{SECRET}"})
     # Only the first had been offered.
     updates = bot.call("getUpdates", offset=100)
-    assert [update["update_id"] for update in updates] == [100, 101, 102, 103, 104]
-    edit, reaction, loss, notice, unsent = (update[key] for update in updates for key in update if key != "update_id")
+    assert [update["update_id"] for update in updates] == [*range(100, 106)]
+    edit, reaction, loss, notice, unsent, vanished = (
+        update[key] for update in updates for key in update if key != "update_id")
     assert (edit["text"], edit["from"]["id"]) == ("answer", BOB)
     assert (reaction["message_id"], reaction["date"], reaction["new_reaction"][0]["emoji"]) == (1, 1799215437, "👍")
     assert (loss["type"], loss["message_id"]) == ("notDelivered", 3)
     assert (notice["type"], notice["chat"]["username"]) == ("notice", "sam")
     assert unsent["type"] == "notDelivered" and "has not reached tom" in unsent["text"]
+    assert (vanished["type"], vanished["message_id"]) == ("notDelivered", 32180840)
     # The sample's group was on other nodes.
     assert "is gone" in bot.ask("createGroup", key="order-7", name="Order 7", members=["bob"]).json()["description"]
     assert bot.call("getChat", chat_id=GROUP)["type"] == "group"

@@ -11,7 +11,8 @@ INSERT INTO scriptUpdate VALUES
     (5, 'bot', 1, 'bob', CAST('{"reaction":{"by":"bob","new":"👍","time":1799215437589}}' AS BLOB)),
     (6, 'bot', 3, '', CAST('{"lost":{}}' AS BLOB)),
     (8, 'bot', NULL, '', CAST('{"notice":{"_0":{"hasNoKeys":{"user":"sam"}}}}' AS BLOB)),
-    (9, 'bot', NULL, '', CAST('{"unsent":{"conversation":"tom","reason":"there is no user tom"}}' AS BLOB));
+    (9, 'bot', NULL, '', CAST('{"unsent":{"conversation":"tom","reason":"there is no user tom"}}' AS BLOB)),
+    (10, 'bot', 3, '', CAST('{"vanished":{"id":32180840}}' AS BLOB));
 INSERT OR REPLACE INTO setting VALUES
     ('updatesFor', CAST('["listener","bot"]' AS BLOB)),
     ('updatesOffered', CAST('1' AS BLOB)),

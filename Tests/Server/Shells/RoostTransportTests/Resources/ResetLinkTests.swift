@@ -59,17 +59,6 @@ struct ResetLinkTests {
         #expect(try await works(afterRestoreAt: nil) == false)
     }
 
-    @Test func `TEMP`() async throws {
-        let account = Account(
-            name: try #require(UserName("ada")),
-            password: .init(costLog2: 15, blockSize: 8, parallelism: 3, salt: [1], hash: [2]), devices: [])
-        let admission = Admission(
-            registers: registers, passwords: QuickPasswords(), limits: RequestLimits(RequestRates()))
-        _ = try await admission.newResetLink(for: account, until: 4_102_444_800_000)
-        guard case .value(let bytes) = await registers.perform(.read(OldLink.address(of: "ada"))) else { return }
-        try Data(bytes).write(to: URL(filePath: "/tmp/me/reset-link-home"))
-    }
-
     @Test func `a link in the older format counts as made 30 days before its expiry`() async throws {
         try await registers.update(OldLink.self, key: "ada") { $0?.expiresAtMs = 4_002_592_000_000 }
         #expect(try await works(afterRestoreAt: nil))
