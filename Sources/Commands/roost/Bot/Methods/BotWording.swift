@@ -95,6 +95,10 @@ struct BotWording: Sendable {
         var time: Date = message.status == .waiting ? .distantFuture : message.time
         // A bot that repeats a failed message must not give it to the new holder.
         if message.failure?.hasSuffix("has a new holder") == true { time = .distantPast }
+        // Nothing has shown yet who has written it.
+        if message.body == .waiting, await BotGuards.mayHaveOtherHolder(message.author, on: chats.client) {
+            time = .distantPast
+        }
         return [
             "message_id": .integer(message.id), "date": .integer(Int64(message.time.timeIntervalSince1970)),
             "chat": try await chats.chat(message.conversation, at: time),
