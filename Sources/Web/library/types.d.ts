@@ -42,8 +42,8 @@ export interface RoostClient {
     startNewIdentity(proof: { password: string } | { token: string }): Promise<void>;
 
     /**
-     * Resolves when the message is safe on this device. One that is refused gets the status `failed`: at once where
-     * only admins write, and otherwise later, in a `changed` event.
+     * Resolves when the message is safe on this device. One that is refused gets the status `failed`: in this result
+     * if the device knows the reason already, and otherwise later, in a `changed` event.
      */
     send(text: string, options: SendOptions): Promise<Message>;
     /** Uploads the file, which needs a node, and then does as `send`. */
