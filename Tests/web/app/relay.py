@@ -48,8 +48,11 @@ class Relay(contextlib.ExitStack):
         return host
 
     def set_up(self):
-        ip("link", "add", "outer", "up", "type", "veth", "peer", "name", "nowhere")
-        ip("link", "set", "nowhere", "up")
+        ip("link", "add", "outer", "type", "veth", "peer", "name", "nowhere")
+        for link in "outer", "nowhere":
+            # A link-local address becomes valid a second or two later, and Chromium then aborts its requests.
+            ip("link", "set", link, "addrgenmode", "none")
+            ip("link", "set", link, "up")
         ip("address", "add", f"{ADDRESS}/24", "dev", "outer")
         # Chromium finds its own address by the default route.
         ip("route", "add", "default", "dev", "outer")
