@@ -1,6 +1,7 @@
 import "./device/echoes.test.js";
 import "./device/forks.test.js";
 import "./device/identities.test.js";
+import "./device/second-turn.test.js";
 import "./encryption/vectors.test.js";
 import "./encryption/layers.test.js";
 import "./encryption/messages.test.js";
@@ -10,6 +11,7 @@ import "./encryption/backup-fuzz.test.js";
 import "./files/cleaning.test.js";
 import "./files/files.test.js";
 import "./files/fuzz.test.js";
+import "./files/kept-files.test.js";
 import "./files/media.test.js";
 import "./files/upload.test.js";
 import "./history/calls.test.js";
