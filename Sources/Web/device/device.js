@@ -26,7 +26,7 @@ const takers = {
         const { answer, code } = outcome;
         state.link.deferred.delete(user);
         if (answer?.releasedAtMs > (state.people.get(user)?.releasedAtMs ?? 0)
-            || ((code || answer?.deleted) && state.held.size > 0)) {
+            || ((code || answer?.deleted) && state.held.size + state.unread.size > 0)) {
             const rules = await state.takers.formerHolders().catch(() => {});
             if (!rules) outcome = {};
             else if (await rules.goesAhead(state, user, outcome)) return;

@@ -1,9 +1,10 @@
+import { formats } from "../encryption/body.js";
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
-import { appendAll, continues, emptyChain } from "../encryption/chain.js";
+import { appendAll, continues, emptyChain, subjectOf } from "../encryption/chain.js";
 import { fetchKeys } from "./fetching.js";
 import { readEvent } from "./groups.js";
-import { takeFetchedKeys, takeKeys } from "./keys.js";
-import { openHeld } from "./receiving.js";
+import { takeFetchedKeys } from "./keys.js";
+import { openAgain, openHeld } from "./receiving.js";
 import { isGroup, isKnown, minute, queueOf, second } from "./state.js";
 
 // Lets a device meet the holders of a name in their order, although the nodes answer for the present one. It takes the
@@ -29,11 +30,8 @@ function identityOf({ contacts, people }, user) {
     return first ? toBase64(first) : people.get(user)?.verified;
 }
 
-/** @param {State} state @param {string} user While something waits for the person, only the present holder counts. */
-function mayChange(state, user) {
-    const { newIdentity, hasGoneBack, offered } = state.people.get(user) ?? {};
-    return user !== state.user && state.isListed && !(newIdentity || hasGoneBack || offered);
-}
+/** @param {State} state @param {string} user */
+const mayChange = (state, user) => user !== state.user && state.isListed;
 
 /**
  * Whether an answer shows the name after a release, so that an earlier holder's messages could not be opened.
@@ -62,6 +60,15 @@ function writersOf(state, user) {
         return author === user && device ? { queue: queueOf(incoming), device } : [];
     });
 }
+
+/**
+ * The sender keys that lack their chain. A group goes on while the identity of a member waits for the person.
+ *
+ * @param {State} state
+ * @param {string} user
+ */
+const lockedKeys = (state, user) => state.unread.all.filter(({ incoming: { place, to, body, device } }) =>
+    place.author === user && isGroup(to) && body[0] === formats.person && !isKnown(state, user, device));
 
 /** @param {State} state @param {string} user Whether something can be handled with it, once its turn comes. */
 function needsStoredChain(state, user) {
@@ -120,10 +127,10 @@ async function wholeChain(user, answer) {
 /** @param {State} state @param {Chain} chain Whether it leads forwards from what is stored. */
 function mayTake(state, chain, atMs = 0) {
     const [{ user }, shown] = [chain, toBase64(chain.heads[1])];
-    const { releasedAtMs = 0, identities } = state.people.get(user) ?? {};
+    const { releasedAtMs = 0, identities, newIdentity, hasGoneBack, offered } = state.people.get(user) ?? {};
     const known = state.contacts.get(user)?.chain;
-    if (!mayChange(state, user)) return false;
     if (shown !== identityOf(state, user)) return atMs >= releasedAtMs && !identities?.slice(0, -1).includes(shown);
+    if (newIdentity || hasGoneBack || offered) return false;
     return !known || (continues(chain, known) && chain.entries.length > known.entries.length);
 }
 
@@ -144,17 +151,23 @@ async function takeFormer(state, user, asked, outcome) {
         const answer = { ...outcome.answer, identity: toBase64(chain.heads[1]) };
         if (await putsOff(state, user, answer)) return;
         link.partial.delete(user);
-        await takeKeys(state, user, answer, true);
+        const locked = lockedKeys(state, user);
+        await takeFetchedKeys(state, user, { answer }, true);
+        for (const unread of locked) if (isKnown(state, user, unread.incoming.device)) await openAgain(state, unread);
         await readAsFormer(state, user);
-    } else for (const device of named.length > 0 ? named : asked) link.unexplained.add(`${user} ${device}`);
-    link.fetching.delete(user);
-    fetchKeys(state, user);
+        // The next holder would replace the question about this one.
+        if (state.people.get(user)?.newIdentity) return;
+    } else {
+        link.unexplained.set(user, [...link.unexplained.get(user) ?? [], ...named.length > 0 ? named : asked]);
+        link.fetching.delete(user);
+    }
+    if (!link.fetching.has(user)) fetchKeys(state, user);
 }
 
-/** @param {unknown} entry @returns {bigint | undefined} The device that an unchecked entry adds or removes. */
-function subjectOf(entry) {
+/** @param {unknown} entry @returns {bigint | undefined} */
+function subjectOfUnchecked(entry) {
     try {
-        return new DataView(Uint8Array.from(fromBase64(`${entry}`)).buffer).getBigUint64(33);
+        return subjectOf(fromBase64(`${entry}`));
     } catch {
         return undefined;
     }
@@ -172,11 +185,16 @@ export async function goesAhead(state, user, outcome) {
     const { answer } = outcome;
     const isOther = endsHolder(state, user, answer) || (answer?.deleted && answer.identity !== identityOf(state, user));
     if (!mayChange(state, user) || !(isMiss(outcome) || isOther)) return false;
-    const named = Array.from(answer?.entries ?? [], subjectOf);
-    const wanted = [...new Set(writersOf(state, user).map(({ device }) => device))]
-        .filter((device) => !isKnown(state, user, device) && !named.includes(device))
-        .filter((device) => !state.link.unexplained.has(`${user} ${device}`));
-    if (wanted.length === 0) return putsOff(state, user, answer);
+    const named = Array.from(answer?.entries ?? [], subjectOfUnchecked);
+    const unnamed = writersOf(state, user).map(({ device }) => device)
+        .filter((device) => !isKnown(state, user, device) && !named.includes(device));
+    const wanted = [...new Set([...unnamed, ...lockedKeys(state, user).map(({ incoming }) => incoming.device)])]
+        .filter((device) => !state.link.unexplained.get(user)?.includes(device));
+    if (wanted.length === 0) {
+        // The present holder's devices get a former chain later.
+        state.link.unexplained.delete(user);
+        return putsOff(state, user, answer);
+    }
     for (const key of wanted.map((device) => `former ${user} ${device}`)) {
         if (!state.link.times.has(key)) state.link.times.set(key, state.nowMs);
     }

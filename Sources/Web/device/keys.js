@@ -29,13 +29,14 @@ const hashOf = async (/** @type {string} */ entry) => toBase64(await sha256(from
  * @param {State} state
  * @param {string} user
  * @param {import("./state.js").Outcome} outcome
+ * @param {boolean} [isFormer] It is about a former holder of the name.
  * @returns {Promise<boolean>} Whether the messages that have waited for it can be opened.
  */
-export async function takeFetchedKeys(state, user, { answer, code }) {
+export async function takeFetchedKeys(state, user, { answer, code }, isFormer) {
     const { fetching } = state.link;
     const isOld = fetching.get(user);
     fetching.delete(user);
-    const isFinal = answer ? await takeKeys(state, user, answer) : await lackKeys(state, user, code);
+    const isFinal = answer ? await takeKeys(state, user, answer, isFormer) : await lackKeys(state, user, code);
     if (isOld) fetchKeys(state, user);
     if (isOld || !isFinal) return false;
     for (const receipt of state.link.receipts.get(user) ?? []) state.updates.push({ type: "receipt", receipt });
@@ -68,10 +69,10 @@ async function lackKeys(state, user, code = "") {
  * @param {State} state
  * @param {string} user
  * @param {any} answer
- * @param {boolean} [isFormer] It is about a former holder of the name.
+ * @param {boolean} [isFormer]
  * @returns {Promise<boolean>} Whether it is final.
  */
-export async function takeKeys(state, user, answer, isFormer) {
+async function takeKeys(state, user, answer, isFormer) {
     const { identity: claimed, length, from = 0, entries = [], prekeys = [] } = answer;
     const contact = await state.contact(user);
     const known = contact.chain.entries.length;

@@ -251,8 +251,13 @@ export async function apply(state, { place, device, kind, to }, content, message
 async function openUnread(state) {
     for (const { id, incoming } of state.unread.all) {
         if (incoming.body[0] !== formats.group || incoming.hasWaited || !senderKeyOf(state, incoming)) continue;
-        if (!state.unread.get(id)) continue;
-        state.unread.delete(id);
-        await open(state, { ...incoming, hasWaited: true });
+        await openAgain(state, { id, incoming });
     }
+}
+
+/** @param {State} state @param {{ id: number, incoming: Incoming }} unread To a group. */
+export async function openAgain(state, { id, incoming }) {
+    if (!state.unread.get(id)) return;
+    state.unread.delete(id);
+    await open(state, { ...incoming, hasWaited: true });
 }

@@ -66,7 +66,7 @@ export const inParts = (items, size) =>
  * @property {number} lostFrom
  * @property {Uint8Array} body
  * @property {boolean} isEarly It came before this device was linked, so it may not be meant for it.
- * @property {boolean} [hasWaited] Its sender key has come after it.
+ * @property {boolean} [hasWaited] Its sender key or its chain has come after it.
  */
 
 /**
@@ -185,8 +185,8 @@ export class Link {
     hasBacklog = false;
     /** The names whose next holder waits for the former one's messages, each with the test for the end of that. */
     deferred = /** @type {Map<string, () => boolean>} */ (new Map());
-    /** The devices for which the nodes have shown no former holder's chain that may be taken. */
-    unexplained = /** @type {Set<string>} */ (new Set());
+    /** By name, the devices for which the nodes have shown no former holder's chain that may be taken. */
+    unexplained = /** @type {Map<string, bigint[]>} */ (new Map());
     /** Texts and files wait, and what is behind them: the backlog may change their lifetime. */
     awaitsBacklog = false;
     /** The accounts and groups that were requested, and whether the answer on its way may be too old. */

@@ -45,6 +45,9 @@ export const continues = (chain, other) => isSame(chain.heads[other.entries.leng
 /** @param {Uint8Array} entry */
 export const signerOf = (entry) => new Reader(entry.subarray(105)).u64();
 
+/** @param {Uint8Array} entry The device that it adds or removes. */
+export const subjectOf = (entry) => new Reader(entry.subarray(33)).u64();
+
 /** @param {Uint8Array} entry */
 export const isRemoval = (entry) => entry[32] === 2;
 
@@ -55,7 +58,7 @@ export const isRemoval = (entry) => entry[32] === 2;
  * @param {bigint} device
  */
 export function codeEndedBesides({ entries }, device) {
-    const subjects = entries.map((entry) => new Reader(entry.subarray(33)).u64());
+    const subjects = entries.map(subjectOf);
     const last = subjects.map(isRecoveryCode).lastIndexOf(true);
     const isSeen = subjects.includes(device) && last > subjects.indexOf(device);
     return isSeen && isRemoval(entries[last]) && signerOf(entries[last]) !== device ? `${subjects[last]}` : undefined;

@@ -2,6 +2,8 @@
 
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { fetchKeys } from "../../../Sources/Web/device/fetching.js";
+import { day, hour } from "../../../Sources/Web/device/state.js";
 import { readFrame } from "../../../Sources/Web/protocol/frames.js";
 import { holds, same } from "../suite.js";
 import { enter, link, node, rest, roost, scenario, signUp, tell, triesToSend, until } from "./world.js";
@@ -126,6 +128,68 @@ scenario("former holders: a verified one's later device is read, and the next ho
     same(bob.texts, ["of the tablet"]);
     await bob.commands.agree(fay.name);
     await reads(bob, "of the next");
+});
+
+for (const reason of ["goneBack", "newHolder"]) {
+    scenario(`former holders: the question about one (${reason}) stays until its messages are read`, async () => {
+        const [bob, carol, fay] = await signUp("bob", "carol", "fay");
+        await tell(bob, fay.name, "hello", fay);
+        const { group } = await carol.commands.createGroup("hens", [bob.name]);
+        await tell(carol, group, "from carol", bob);
+        const { identity } = await bob.api.get(`users/${fay.name}/keys`);
+        await rest(bob, fay);
+        const restored = { restoredAtMs: 1000 };
+        if (reason === "goneBack") bob.forgeFrame = ({ welcome }) => welcome && Object.assign(welcome, restored);
+        else await bob.connection.ask(() => bob.device.state.people.change(fay.name, { verified: identity }));
+        await bob.close();
+        const second = await succeed(fay);
+        await leave(second, bob.name, "of the second");
+        await carol.commands.addMembers(group, [fay.name]);
+        await until("she is in the group", () => second.device.state.groups.get(group));
+        await tell(second, group, "to the group", carol);
+        await rest(second);
+        const third = await succeed(second);
+        await leave(third, bob.name, "of the third");
+        await tell(carol, group, "the group goes on");
+
+        // No author would have a copy any more.
+        bob.clockMs += 15 * day;
+        await bob.start();
+        await reads(bob, "the group goes on");
+        // The person takes hours, and the nodes answer for the third one again.
+        for (let hours = 0; hours < 7; hours++) {
+            await bob.close();
+            bob.clockMs += hour;
+            await bob.start();
+            await until("the backlog is here", () => bob.device.state.link.drainedAtMs);
+            await bob.skip(11_000);
+        }
+        await bob.connection.ask(({ state }) => fetchKeys(state, fay.name));
+        bob.say(fay.name, "secret");
+        await triesToSend(bob);
+        same([bob.trust.held.get(fay.name), bob.texts.some((text) => text.startsWith("of the"))], [reason, false]);
+
+        await bob.commands.agree(fay.name);
+        await reads(bob, "of the second", "to the group", "of the third");
+        await triesToSend(bob);
+        same([bob.trust.held.get(fay.name), third.texts], ["newHolder", []]);
+        await bob.commands.agree(fay.name);
+        await reads(third, "secret");
+    }, { hasFaults: true });
+}
+
+scenario("former holders: one who goes while the question about her is open is still read", async () => {
+    const [bob, fay] = await signUp("bob", "fay");
+    await tell(bob, fay.name, "hello", fay);
+    const { identity } = await bob.api.get(`users/${fay.name}/keys`);
+    await rest(bob, fay);
+    await bob.connection.ask(({ state }) => state.people.change(fay.name, { verified: identity }));
+    const second = await succeed(fay);
+    await leave(second, bob.name, "of the second");
+    await until("bob is asked", () => bob.trust.held.get(fay.name) === "newHolder");
+    await leave(await succeed(second), bob.name, "of the third");
+    await bob.commands.agree(fay.name);
+    await reads(bob, "of the second", "of the third");
 });
 
 scenario("former holders: a next holder without keys gets nothing for the former one's devices", async () => {

@@ -75,7 +75,7 @@ extension EncryptedSession {
         if step != .take { link.chains.forget(user) }
         if step == .ask { return fetchKeys(of: user) }
         if step == .wait { readAsFormer(user, now: now) }
-        defer { if step == .takeFormer, !isFetching(user) { fetchKeys(of: user) } }
+        defer { if step == .takeFormer, !isFetching(user), !awaitsIdentity(of: user) { fetchKeys(of: user) } }
         let mayWait: Bool = step == .take && !link.hasDrained
         let unanswered = link.unanswered.removeValue(forKey: user) ?? 0
         let isCheck: Bool = link.checking.remove(user) != nil
@@ -242,10 +242,8 @@ extension EncryptedSession {
 
     /// Opens the messages that waited for this account's chain.
     private mutating func openWaiting(from user: UserName, now: WallTime) {
-        for waiting in unread
-        where waiting.message == nil && waiting.incoming.place.from == user {
-            dropUnread(waiting.id)
-            open(waiting.incoming, now: now, mayFetch: false)
+        for waiting in unread where waiting.message == nil && waiting.incoming.place.from == user {
+            openAgain(waiting, now: now)
         }
         keysArrived(of: user)
     }
@@ -254,10 +252,7 @@ extension EncryptedSession {
     private mutating func readAsFormer(_ user: UserName, now: WallTime) {
         link.fetched[user] = nil
         if keys[user].chain.identity != nil { changePerson(user) { $0.holder.isFormer = true } }
-        for waiting in NameBacklog(of: user, in: self).known {
-            dropUnread(waiting.id)
-            open(waiting.incoming, now: now, mayFetch: false)
-        }
+        for waiting in NameBacklog(of: user, in: self).known { openAgain(waiting, now: now) }
     }
 
     /// Whether a device belongs to the stored chain of a former holder. No answer can add to what is known of it.

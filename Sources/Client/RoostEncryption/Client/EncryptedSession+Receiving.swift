@@ -29,6 +29,9 @@ extension EncryptedSession {
 
     /// `mayFetch` says whether the sender's chain was not just fetched.
     mutating func open(_ incoming: Incoming, now: WallTime, mayFetch: Bool, hasWaited: Bool = false) {
+        if incoming.place.to.isGroup, incoming.body.first == PersonBody.format {
+            return openSlot(incoming, now: now, hasWaited: hasWaited)
+        }
         do throws(Refused) {
             let opened: KeyStore.Opened
             if incoming.place.to.isGroup {
@@ -46,6 +49,11 @@ extension EncryptedSession {
         } catch {
             refused(incoming, error.code, now: now, mayFetch: mayFetch)
         }
+    }
+
+    mutating func openAgain(_ waiting: UnreadMessage, now: WallTime) {
+        dropUnread(waiting.id)
+        open(waiting.incoming, now: now, mayFetch: false, hasWaited: true)
     }
 
     /// Counts a failure.

@@ -36,6 +36,8 @@ extension EncryptedSession {
 
     /// A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
     private func canAsk(for place: Incoming.Place, now: WallTime) -> Bool {
+        // In a group, the agreement opens the sender key, so that needs no copy.
+        if place.to.isGroup, awaitsIdentity(of: place.from) { return false }
         let lacksChain: Bool = keys[place.from].chain.entries.isEmpty && isFetching(place.from)
         return people[place.from]?.isUndecided != true && !lacksChain || now.since(place.sentAt) >= SentCopy.lifetime
     }

@@ -7,7 +7,7 @@ struct FormerHolders: Equatable, Sendable {
     /// What to do with an answer about the keys of a name.
     enum Step: Equatable, Sendable {
         case take
-        /// Take it only for reading, and ask again.
+        /// Take it only for reading. Ask again, unless its identity waits for the person: the next would replace it.
         case takeFormer
         /// Drop it, and ask again at once.
         case ask
@@ -24,8 +24,8 @@ struct FormerHolders: Equatable, Sendable {
 
     /// The devices in the request that is on its way.
     private(set) var questions: [UserName: [DeviceID]] = [:]
-    /// Devices for which the nodes have shown no chain that may be taken.
-    private var unexplained: Set<Reader> = []
+    /// Devices for which the nodes have shown no chain that may be taken. The present holder's can get one later.
+    private var unexplained: [UserName: Set<DeviceID>] = [:]
     private var firstAskedAt: [Reader: WallTime] = [:]
     private var waitingSince: [UserName: WallTime] = [:]
     /// The names whose last answer has waited.
@@ -36,6 +36,7 @@ struct FormerHolders: Equatable, Sendable {
         let step: Step =
             questions.removeValue(forKey: name.user).map { judge(former: answer, to: $0, name, now: now) }
             ?? judge(present: answer, name, now: now)
+        if step == .take { unexplained[name.user] = nil }
         guard step != .ask, case .keys(let shown) = answer, name.isEnded(by: shown) else { return step }
         let waited: TimeSpan = now.since(waitingSince[name.user] ?? now)
         let isStalled: Bool = name.waitingCount >= FormerHolders.stallCount && waited >= FormerHolders.stallPatience
@@ -61,10 +62,8 @@ struct FormerHolders: Equatable, Sendable {
             named = Set(shown.entries.compactMap(DeviceChain.subject))
         default: return .take
         }
-        let wanted: [DeviceID] = name.unknownDevices.subtracting(named).sorted().filter {
-            !unexplained.contains(Reader(user: name.user, device: $0))
-        }
-        guard name.mayChange, !wanted.isEmpty else { return .take }
+        let wanted: [DeviceID] = name.unknownDevices.subtracting(named.union(unexplained[name.user] ?? [])).sorted()
+        guard !name.isOwn, !wanted.isEmpty else { return .take }
         questions[name.user] = Array(wanted.prefix(FormerHolders.devicesMax))
         for reader in wanted.map({ Reader(user: name.user, device: $0) }) where firstAskedAt[reader] == nil {
             firstAskedAt[reader] = now
@@ -95,7 +94,7 @@ struct FormerHolders: Equatable, Sendable {
             }
             if devices.isEmpty { return .take }
         }
-        unexplained.formUnion(devices.map { Reader(user: name.user, device: $0) })
+        unexplained[name.user, default: []].formUnion(devices)
         return .ask
     }
 }

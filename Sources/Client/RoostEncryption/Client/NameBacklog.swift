@@ -4,10 +4,10 @@ import RoostCore
 struct NameBacklog {
     let user: UserName
     let identity: [UInt8]?
+    let isOwn: Bool
     let hasDrained: Bool
     /// Of all names.
     let waitingCount: Int
-    private let isOwn: Bool
     private let chain: DeviceChain
     private let person: PersonState
     private let unread: [UnreadMessage]
@@ -20,23 +20,20 @@ struct NameBacklog {
         (hasDrained, waitingCount) = (session.link.hasDrained, session.unreadCount)
     }
 
-    /// While something waits for the person, only the present holder counts.
-    var mayChange: Bool { !isOwn && !person.isUndecided }
-
     /// Whether an answer shows the name after a release, so that an earlier holder's messages could not be opened.
     func isEnded(by shown: KeysAnswer) -> Bool {
-        guard mayChange, shown.user == user, shown.identity != identity else { return false }
+        guard !isOwn, shown.user == user, shown.identity != identity else { return false }
         return shown.releasedAt > person.holder.releasedAt || shown.isDeleted && person.holder.isFormer
     }
 
     /// Whether the whole chain of a former holder leads forwards from what is stored.
     func mayTake(_ former: DeviceChain, releasedAt: WallTime) -> Bool {
-        guard mayChange, let shown = former.identity else { return false }
-        if shown == identity { return former.continues(chain) && former.head != chain.head }
+        guard let shown = former.identity else { return false }
+        if shown == identity { return !person.isUndecided && former.continues(chain) && former.head != chain.head }
         return releasedAt >= person.holder.releasedAt && !person.history.identities.dropLast().contains(shown)
     }
 
-    /// The messages to persons that wait although the stored chain names their device.
+    /// The messages to single devices that wait although the stored chain names their device.
     var known: [UnreadMessage] { direct.filter { chain.names($0.incoming.writer.device) } }
 
     /// Whether something can be handled with the stored chain, once its turn comes.

@@ -174,12 +174,14 @@ public struct DeviceChain: Equatable, Sendable {
 
     /// The device that an unchecked entry adds or removes.
     static func subject(of entry: [UInt8]) -> DeviceID? {
-        entry.count == entryBytes ? DeviceID(entry[33..<41].reduce(UInt64(0)) { $0 << 8 | UInt64($1) }) : nil
+        entry.count == entryBytes ? device(in: entry, at: 33) : nil
     }
 
     /// The device that has signed a checked entry.
-    static func signer(of entry: [UInt8]) -> DeviceID {
-        DeviceID(entry[105..<113].reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
+    static func signer(of entry: [UInt8]) -> DeviceID { device(in: entry, at: 105) }
+
+    private static func device(in entry: [UInt8], at offset: Int) -> DeviceID {
+        DeviceID(entry[offset..<offset + 8].reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
     }
 
     private struct Entry {

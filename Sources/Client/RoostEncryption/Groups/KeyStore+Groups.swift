@@ -8,9 +8,9 @@ extension KeyStore {
 
     /// The list by which a message to a group is read. The last one still counts when this person is out: the nodes
     /// can say so before the device has read what waits.
-    func list(admitting route: Route) throws(Refused) -> MemberList {
+    func list(admitting route: Route, hasWaited: Bool) throws(Refused) -> MemberList {
         let keyring: GroupKeyring = try keyring(route.to)
-        guard route.from == own.user || keyring.hasAuthor(route.from) else {
+        guard hasWaited || route.from == own.user || keyring.hasAuthor(route.from) else {
             throw Refused(.members, "\(route.from) is not a member")
         }
         return keyring.members
@@ -101,7 +101,7 @@ extension KeyStore {
         _ body: [UInt8], fromGroup route: Route, lifetimeSeconds: UInt32 = 0, hasWaited: Bool = false
     ) throws(Refused) -> Opened {
         let message = try GroupBody(body)
-        let list: MemberList = try hasWaited ? keyring(route.to).members : self.list(admitting: route)
+        let list: MemberList = try self.list(admitting: route, hasWaited: hasWaited)
         let chain = self[route.from].chain
         let writer = Reader(user: route.from, device: route.device)
         guard var senderKey = self[writer].key(message.key, in: route.to) else {

@@ -26,17 +26,18 @@ extension KeyStore {
     ///   - body: the bytes that arrived.
     ///   - route: as the server says.
     ///   - lifetimeSeconds: as the server says; 0 for no limit.
+    ///   - hasWaited: the message had to wait for its chain. In a group, its author was a member at its place.
     ///   - now: the current time.
     /// - Returns: The message.
     /// - Throws: The reason for refusing it.
     public mutating func open(
-        _ body: [UInt8], route: Route, lifetimeSeconds: UInt32 = 0, now: WallTime
+        _ body: [UInt8], route: Route, lifetimeSeconds: UInt32 = 0, hasWaited: Bool = false, now: WallTime
     ) throws(Refused) -> Opened {
         let message = try PersonBody(body)
         guard let slot = message.slots.first(where: { $0.device == own.device }) else {
             throw Refused(.noSlot, "the message was not encrypted for this device")
         }
-        let list: MemberList? = try route.to.isGroup ? self.list(admitting: route) : nil
+        let list: MemberList? = try route.to.isGroup ? self.list(admitting: route, hasWaited: hasWaited) : nil
         // A sender can put our slot into a message to somebody else.
         guard let recipient = list == nil ? route.to.user : own.user, route.from == own.user || recipient == own.user
         else {

@@ -89,6 +89,49 @@ import Testing
         #expect(bob.shown == [.text("first"), .text("second")] && bob.session.failures.isEmpty)
     }
 
+    @Test(arguments: [false, true])
+    func `the question about a holder stays until its messages are read`(isRestored: Bool) throws {
+        try write("first")
+        try deliver(waiting)
+        if isRestored { server.restoredAt = 1000 }
+        if !isRestored { try server.pass(to: bob) { session, _, _ in session.verify(fay) } }
+        waiting = []
+        for text in ["second", "third"] { try write(text) }
+        try server.restart(bob) { try deliver(waiting) }
+        try server.restart(bob)
+        try server.pass(to: bob) { session, _, _ in session.refreshKeys(of: fay) }
+        try server.send(.text("secret"), from: bob, to: Address(fay))
+        try server.wait(seconds: 90)
+        #expect(bob.shown == [.text("first")] && bob.session.awaitsIdentity(of: fay))
+
+        try server.pass(to: bob) { $0.agree(to: fay, now: $1, random: &$2) }
+        try server.wait(seconds: 3)
+        #expect(bob.shown == ["first", "second", "third"].map { Content.text($0) })
+        #expect(bob.session.hasNewHolder(fay) && !bob.posts.contains { !$0.isControl })
+    }
+
+    @Test func `a group goes on during the question, and the agreement opens the rest`() throws {
+        try write("first")
+        try deliver(waiting)
+        try server.pass(to: bob) { session, _, _ in session.verify(fay) }
+        bob.tamper = { $0 }
+        let carol = try server.logIn("carol")
+        try server.createGroup(by: carol)
+        try server.edit(.add([Address(bob.user)]), by: carol, server.signature(of: carol, adding: bob))
+        try release()
+        let second = try server.logIn("fay")
+        try server.edit(.add([Address(fay)]), by: carol, server.signature(of: carol, adding: second))
+        try server.send(.text("second"), from: second, to: server.address)
+        try server.edit(.remove([Address(fay)]), by: carol)
+        try write("third")
+        try server.send(.text("of carol"), from: carol, to: server.address)
+        #expect(bob.shown == [.text("first"), .text("of carol")])
+
+        try server.pass(to: bob) { $0.agree(to: fay, now: $1, random: &$2) }
+        try server.wait(seconds: 3)
+        #expect(bob.shown == ["first", "of carol", "second", "third"].map { Content.text($0) })
+    }
+
     @Test func `a chain that cannot be fetched holds the next holder back only for a time`() throws {
         for text in ["first", "second"] { try write(text) }
         isCutOff = true

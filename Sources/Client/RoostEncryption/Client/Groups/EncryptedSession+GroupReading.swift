@@ -79,8 +79,6 @@ extension EncryptedSession {
             }
             if let warning = ReturnWarning(body: incoming.body) {
                 take(warning, from: incoming.place.from, in: item.group)
-            } else if incoming.body.first == PersonBody.format {
-                openSlot(incoming, now: now)
             } else {
                 open(incoming, now: now, mayFetch: false)
             }
@@ -91,10 +89,10 @@ extension EncryptedSession {
     // MARK: Messages
 
     /// Reads a message to single devices. It is never repaired: the repair of the next message brings the sender key.
-    private mutating func openSlot(_ incoming: Incoming, now: WallTime) {
+    mutating func openSlot(_ incoming: Incoming, now: WallTime, hasWaited: Bool) {
         let group = incoming.place.to
         do throws(Refused) {
-            switch try keys.open(incoming.body, route: incoming.route, now: now).content {
+            switch try keys.open(incoming.body, route: incoming.route, hasWaited: hasWaited, now: now).content {
             case .groupKeys(let sent):
                 apply(GroupKeys(keys: sent.keys.filter { $0.group == group }), from: incoming.writer, now: now)
             case .resend(let ids): resend(ids, to: incoming.writer, in: group, now: now)
@@ -103,7 +101,9 @@ extension EncryptedSession {
             default: break
             }
         } catch {
-            count(error.code)
+            // The group goes on while an identity waits for the person. Its author may be gone before a repair.
+            let isLocked: Bool = error.code == .device && awaitsIdentity(of: incoming.place.from)
+            if isLocked { keep(incoming, as: nil) } else { count(error.code) }
         }
     }
 
@@ -118,8 +118,7 @@ extension EncryptedSession {
         let groups = Set(groupKeys.keys.map(\.group))
         for waiting in unread where groups.contains(waiting.incoming.place.to) {
             guard keys.hasSenderKey(for: waiting.incoming.body, route: waiting.incoming.route) else { continue }
-            dropUnread(waiting.id)
-            open(waiting.incoming, now: now, mayFetch: false, hasWaited: true)
+            openAgain(waiting, now: now)
         }
     }
 
