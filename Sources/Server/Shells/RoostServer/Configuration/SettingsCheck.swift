@@ -1,5 +1,4 @@
 import RoostCore
-import RoostLog
 import RoostSettings
 import RoostStorage
 
@@ -35,19 +34,18 @@ public struct SettingsCheck: Sendable {
             }
         }
         mistakes = reading.errors + reading.tolerated + (settings.map(SettingsCheck.obstacles) ?? [])
-        warnings = reading.warnings
+        // The node may get its key from a flag that this check has not got.
+        let missingKey: String? = settings.flatMap { $0.dataKey.isEmpty ? SettingsCheck.refusal(ofDataKey: $0) : nil }
+        warnings = reading.warnings + (missingKey.map { ["data-key is not set: \($0)"] } ?? [])
     }
 
-    /// Reads the head of each segment. Other failures are no mistakes of the settings: there may be no log yet.
-    private static func checkKeyOfLog(_ settings: NodeSettings) throws {
-        let keyring: Keyring = try KeyFile(settings.dataKey).keyring()
+    /// Why a start would refuse the data key. Other failures are no mistakes of the settings: there may be no log yet.
+    private static func refusal(ofDataKey settings: NodeSettings) -> String? {
         do {
-            _ = try LogInspection.bodies(of: settings.dataDirectory, keyring: keyring)
+            _ = try DataKey.read(settings)
+            return nil
         } catch {
-            switch error {
-            case .log(_, .keyMissing), .log(_, .keyWrong): throw error
-            default: return
-            }
+            return (error as? NodeRefusal)?.description
         }
     }
 
@@ -62,8 +60,8 @@ public struct SettingsCheck: Sendable {
             }
         }
         let (tls, secret, bucket) = (settings.tls, settings.oidc.clientSecretFile, settings.media.bucket)
-        for path in [settings.dataKey, tls.clusterKey] { attempt(if: path) { _ = try KeyFile(path).keyring() } }
-        if found.isEmpty { attempt(if: settings.dataKey) { try checkKeyOfLog(settings) } }
+        if !settings.dataKey.isEmpty, let refusal = refusal(ofDataKey: settings) { found.append(refusal) }
+        attempt(if: tls.clusterKey) { _ = try KeyFile(tls.clusterKey).keyring() }
         for (certificate, key) in [(tls.certificate, tls.key), (tls.peerCertificate, tls.peerKey)] {
             attempt(if: certificate) {
                 try CertificateFiles(certificate: certificate, key: key).check()
