@@ -35,7 +35,6 @@ actor NodeMeter: Service {
     private var mediaDisk: DiskFigures?
     private var certificates: [NodeFigures.Certificate] = []
     private var waiting = Waiting()
-    private var identityFailure: String?
 
     init(
         _ settings: NodeSettings, control: ControlShell, registry: PrometheusRegistry, https: HTTPSService,
@@ -54,7 +53,6 @@ actor NodeMeter: Service {
     nonisolated func run() async throws {
         try await keep([
             measuring(control.logger) { try await self.measureMediaDisk() },
-            measuring(control.logger) { await self.keepIdentity() },
             measuring(control.logger) { await self.readCertificates() },
             measuring(control.logger) { try await self.sweepMailboxes() },
             measuring(control.logger) { await self.bucket?.recheck() },
@@ -77,7 +75,7 @@ actor NodeMeter: Service {
         (part.figures.clockMs, part.figures.clockJump) = (WallClock.now, ClockFile.jump)
         let media: MediaHealth = control.mediaHealth
         (part.figures.mediaCheckedAtMs, part.figures.filesInRepair) = (media.checkedAt, media.filesInRepair)
-        part.figures.readFailure = (control.log.checkFailure ?? media.checkFailure)?.description ?? identityFailure
+        part.figures.readFailure = (control.log.checkFailure ?? media.checkFailure)?.description
         part.figures.hasBucket = media.filesMove
         part.figures.isDrained = !drain.report.isOpen
         if let (space, reserve) = control.log.space {
@@ -103,18 +101,6 @@ actor NodeMeter: Service {
             path: path, freeBytes: space.freeBytes, totalBytes: space.totalBytes,
             reserveBytes: space.totalBytes / 100 * settings.media.freePercentMin)
         mediaDisk = mediaForecast.completed(disk, now: .now)
-    }
-
-    /// The pass over the log does this too, but may be hours away.
-    private func keepIdentity() async {
-        do {
-            try await Self.diskThread.runIfActive { [directory = control.directory, logger = control.logger] in
-                try directory.healIfIdentityIsGone(logger)
-            }
-            identityFailure = nil
-        } catch {
-            identityFailure = "its file identity is gone: \(error)"
-        }
     }
 
     private func readCertificates() async {

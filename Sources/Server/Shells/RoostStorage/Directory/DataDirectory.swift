@@ -165,9 +165,9 @@ public final class DataDirectory: Sendable {
         try controlFiles.write(checked(name), content)
     }
 
-    /// Writes the control files again if the identity has been deleted, without which the node cannot start again.
-    public func healIfIdentityIsGone(_ logger: Logger) throws(StorageError) {
-        if !files.exists("\(path)/\(DataDirectory.identityName)") { try controlFiles.heal(logger) }
+    /// Whether the node could not start again. An emptied directory does not count: it must not pass for this node's.
+    var lacksIdentity: Bool {
+        !files.exists("\(path)/\(DataDirectory.identityName)") && files.exists("\(path)/\(DataDirectory.lockName)")
     }
 
     /// Releases the directory for other processes.

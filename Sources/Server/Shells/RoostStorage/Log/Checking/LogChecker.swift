@@ -157,7 +157,7 @@ final class LogChecker {
         guard now >= nextGlance, !isClosed else { return }
         nextGlance = now + LogChecker.glanceInterval
         failures[.openSegment] = attempt { () throws(StorageError) in try glanceAtOpenSegment() }
-        if failures[.controlFiles] != nil { healControlFiles() }
+        if failures[.controlFiles] != nil || directory.lacksIdentity { healControlFiles() }
     }
 
     /// Writes to a removed or replaced file succeed, so that must not go on until the next pass.
