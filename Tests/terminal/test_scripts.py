@@ -200,6 +200,7 @@ def test_stop_on_error_blames_no_line_for_an_older_message(world):
     chat(robot, "/group x bob", "this one leaves", options=["--stop-on-error"])
     assert robot.sql("SELECT count(*) FROM outbox WHERE conversation = 'keyless'") == [(1,)]
     read(bob, "this one leaves")
+    assert "unsent messages and files: 1" in chat(robot, options=["--stop-on-error"], code=1).stderr
 
 
 def test_a_job_without_its_directory_leaves_no_device_behind(world, tmp_path):

@@ -66,9 +66,9 @@ final class ChatSession {
             start {
                 // A script that fails for an older message would be repeated, and send its own ones twice.
                 let unsent: UnsentWatch? = self.stopsOnError ? try await UnsentWatch(of: self.client) : nil
-                try await self.enter(lines)
+                let hadLines: Bool = try await self.enter(lines)
                 if self.isQuitting { return end.finish() }
-                try await self.finishSending(linger: linger, since: unsent)
+                try await self.finishSending(linger: linger, since: hadLines ? unsent : nil)
                 // The view has yet to get the events that wait, such as the last tick.
                 for _ in 0..<20 {
                     let seen = self.eventCount
@@ -106,7 +106,8 @@ final class ChatSession {
         return false
     }
 
-    private func enter(_ lines: AsyncStream<String>) async throws {
+    /// Returns whether there was a line. A chat without any is started to send what waits.
+    private func enter(_ lines: AsyncStream<String>) async throws -> Bool {
         var number: Int = 0
         for await line in lines {
             number += 1
@@ -117,9 +118,10 @@ final class ChatSession {
             } else {
                 await attempt { try await enter(line) }
             }
-            if isQuitting { return }
+            if isQuitting { return true }
         }
         if stopsOnError, answer != nil { throw ChatFailure("line \(number) has failed: its question has no answer") }
+        return number > 0
     }
 
     /// Enters a line, and waits for its messages and files.

@@ -92,8 +92,8 @@ actor SpoolWorker {
             return "\(await client.explanation(of: notice)) (in roost chat)"
         }
         if let reason = await MissingKeys.reason(for: recipient, in: client) { return reason }
-        if let reason = await RecentDelay.reason(in: client) { return "the latest delay of this device: \(reason)" }
-        return "the nodes are slow, or \(recipient) has a full mailbox or no device with keys"
+        let delay: String? = await RecentDelay.reason(in: client).map { ". The latest delay of this device: \($0)" }
+        return "the nodes are slow, or \(recipient) has a full mailbox or no device with keys" + (delay ?? "")
     }
 
     private func batch(of entry: SpoolEntry, isSubmitted: Bool = false) throws -> Batch? {
