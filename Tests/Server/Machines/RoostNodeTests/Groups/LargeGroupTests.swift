@@ -35,6 +35,30 @@ struct LargeGroupTests {
         #expect(bodies == expected)
     }
 
+    @Test func `the backlog has the list of a join, whoever is absent`() throws {
+        var cluster = try ShardCluster(nodes: 3, shards: 1, isLinked: true)
+        // Bob has no account here, and the other region never answers.
+        for name in ["alice", "carol"] { try cluster.register(name) }
+        try cluster.register(group: group, of: ["alice", "bob"])
+        cluster.begin()
+        let hash = SHA256.hash([])
+        let edits: [(Group.Edit, String)] = [(.makeLink(hash: hash), "alice"), (.join(hash: hash), "carol")]
+        for (index, (edit, name)) in edits.enumerated() {
+            let author = try #require(Address(name))
+            cluster.change(group, .group(.edit(edit, by: author, id: UInt64(2 + index), at: 2)), node: 0)
+            cluster.pass(.seconds(10))
+        }
+        var bodies: Set<String> = []
+        for case .request(let request) in cluster.messages {
+            guard case .replicate(let batch) = request.kind, batch.key == .ofGroup(group, since: 0) else { continue }
+            for entry in batch.messages where entry.number == 3 {
+                bodies.insert(String(decoding: MessageContent(bytes: entry.body).body, as: UTF8.self))
+            }
+        }
+        let list = #""list":["alice","bob","carol"]"#
+        #expect(bodies == [#"{"version":3,"event":"joined","by":"carol","hasLink":true,\#(list)}"#])
+    }
+
     @Test func `only the member who joins by the link gets the list with the event`() throws {
         var cluster = try ShardCluster(nodes: 3, shards: 1)
         let names = ["alice", "bob", "carol"]
