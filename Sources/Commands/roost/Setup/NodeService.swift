@@ -88,8 +88,7 @@ struct NodeService {
 
     /// The node writes its ports at each start.
     func hasChangedSinceStart(_ path: String) throws -> Bool {
-        try Date(modificationOf: URL(filePath: path).resolvingSymlinksInPath().path)
-            > Date(modificationOf: "\(data)/\(NodePorts.fileName)")
+        try Date(modificationOf: path) > Date(modificationOf: "\(data)/\(NodePorts.fileName)")
     }
 
     /// Stops the service. The operator stops a node that systemd does not run.

@@ -30,8 +30,7 @@ struct FormerKeys: Sendable {
     /// The release before a deleted account. One that has begun has raised the `mark`, but has first kept the chain.
     func release(before keys: PublishedKeys, _ mark: WallTime) async throws(Denial) -> WallTime? {
         guard keys.length <= FormerChains.entriesMax else { return nil }
-        let value: [UInt8] = try await registers.perform(.read(Address(name).part(.former))).value()
-        let kept: FormerChains.Chain? = FormerChains(stored: value).chains.first { $0.identity == keys.identity }
+        let kept: FormerChains.Chain? = try await chains(in: registers).chains.first { $0.identity == keys.identity }
         let time: WallTime = kept?.releasedAt ?? mark
         return time > 0 ? time : nil
     }
@@ -69,6 +68,10 @@ struct FormerKeys: Sendable {
         return FormerChains.Chain(releasedAt: releasedAt, entries: chain.entries)
     }
 
+    private func chains(in region: any RegisterService) async throws(Denial) -> FormerChains {
+        FormerChains(stored: try await region.perform(.read(Address(name).part(.former))).value())
+    }
+
     private func hasFirstHolder() async throws(Denial) -> Bool {
         let access: AccountAccess = AccountAccess(registers: registers)
         guard try await access.account(named: name)?.isPerson == true else { return false }
@@ -82,8 +85,7 @@ struct FormerKeys: Sendable {
         for region in registers.everywhere {
             do throws(Denial) {
                 if try await region.isFenced(name) { continue }
-                let value: [UInt8] = try await region.perform(.read(Address(name).part(.former))).value()
-                guard let chain = FormerChains(stored: value).first(naming: devices) else { continue }
+                guard let chain = try await chains(in: region).first(naming: devices) else { continue }
                 if chain.releasedAt == 0 { return chain }
                 if chain.releasedAt < oldest?.releasedAt ?? WallTime.highest { oldest = chain }
             } catch {
