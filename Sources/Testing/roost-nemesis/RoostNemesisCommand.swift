@@ -17,7 +17,7 @@ struct RoostNemesisCommand: AsyncParsableCommand {
             Partitions and full disks need root and iproute2; without them the report lists the missing faults.
             """)
 
-    @Flag(help: "Run every nemesis and at least a million messages: about half an hour.")
+    @Flag(help: "Run every nemesis and at least a million messages: about an hour.")
     var long = false
 
     @Flag(help: "Run three regions 80 ms apart, with travellers, cuts, kills and moves. Needs vde-wirefilter.")
