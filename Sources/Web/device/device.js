@@ -26,10 +26,10 @@ const takers = {
         const { answer, code } = outcome;
         state.link.deferred.delete(user);
         if (answer?.releasedAtMs > (state.people.get(user)?.releasedAtMs ?? 0)
-            || ((code || answer?.deleted) && state.held.size + state.unread.size > 0)) {
+            || state.unread.size > 0 || ((code || answer?.deleted) && state.held.size > 0)) {
             const rules = await state.takers.formerHolders().catch(() => {});
-            if (!rules) outcome = {};
-            else if (await rules.goesAhead(state, user, outcome)) return;
+            if (rules) return rules.takeAnswer(state, user, outcome);
+            outcome = {};
         }
         if (await takeFetchedKeys(state, user, outcome)) await openHeld(state, user);
     },

@@ -70,6 +70,14 @@ function writersOf(state, user) {
 const lockedKeys = (state, user) => state.unread.all.filter(({ incoming: { place, to, body, device } }) =>
     place.author === user && isGroup(to) && body[0] === formats.person && !isKnown(state, user, device));
 
+/** @type {typeof takeFetchedKeys} */
+async function takeAndUnlock(state, user, outcome, isFormer) {
+    const locked = lockedKeys(state, user);
+    const isFinal = await takeFetchedKeys(state, user, outcome, isFormer);
+    for (const unread of locked) if (isKnown(state, user, unread.incoming.device)) await openAgain(state, unread);
+    return isFinal;
+}
+
 /** @param {State} state @param {string} user Whether something can be handled with it, once its turn comes. */
 function needsStoredChain(state, user) {
     const blocked = new Set();
@@ -137,10 +145,12 @@ function mayTake(state, chain, atMs = 0) {
 /** @param {State} state @param {string} user @param {bigint[]} asked @param {Outcome} outcome */
 async function takeFormer(state, user, asked, outcome) {
     const { link } = state;
-    if (!outcome.answer && !isMiss(outcome)) {
+    const failing = `former ${user}`;
+    if (outcome.answer || isMiss(outcome)) link.times.delete(failing);
+    else {
+        if (!link.times.has(failing)) link.times.set(failing, state.nowMs);
         // The region with the chain may be lost for good.
-        asked = asked.filter((device) => !state.isRecent(`former ${user} ${device}`, patienceMs));
-        if (asked.length === 0) {
+        if (state.isRecent(failing, patienceMs)) {
             await takeFetchedKeys(state, user, {});
             return;
         }
@@ -151,9 +161,7 @@ async function takeFormer(state, user, asked, outcome) {
         const answer = { ...outcome.answer, identity: toBase64(chain.heads[1]) };
         if (await putsOff(state, user, answer)) return;
         link.partial.delete(user);
-        const locked = lockedKeys(state, user);
-        await takeFetchedKeys(state, user, { answer }, true);
-        for (const unread of locked) if (isKnown(state, user, unread.incoming.device)) await openAgain(state, unread);
+        await takeAndUnlock(state, user, { answer }, true);
         await readAsFormer(state, user);
         // The next holder would replace the question about this one.
         if (state.people.get(user)?.newIdentity) return;
@@ -174,32 +182,39 @@ function subjectOfUnchecked(entry) {
 }
 
 /**
- * Sees the answer to `fetchKeys` first.
- *
  * @param {State} state
  * @param {string} user
  * @param {Outcome} outcome
  * @returns {Promise<boolean>} Whether a former holder goes ahead. The question is then repeated later.
  */
-export async function goesAhead(state, user, outcome) {
+async function goesAhead(state, user, outcome) {
     const { answer } = outcome;
     const isOther = endsHolder(state, user, answer) || (answer?.deleted && answer.identity !== identityOf(state, user));
     if (!mayChange(state, user) || !(isMiss(outcome) || isOther)) return false;
     const named = Array.from(answer?.entries ?? [], subjectOfUnchecked);
-    const unnamed = writersOf(state, user).map(({ device }) => device)
-        .filter((device) => !isKnown(state, user, device) && !named.includes(device));
-    const wanted = [...new Set([...unnamed, ...lockedKeys(state, user).map(({ incoming }) => incoming.device)])]
+    const writers = [...writersOf(state, user), ...lockedKeys(state, user).map(({ incoming }) => incoming)];
+    const wanted = [...new Set(writers.map(({ device }) => device))]
+        .filter((device) => !isKnown(state, user, device) && !named.includes(device))
         .filter((device) => !state.link.unexplained.get(user)?.includes(device));
     if (wanted.length === 0) {
         // The present holder's devices get a former chain later.
         state.link.unexplained.delete(user);
         return putsOff(state, user, answer);
     }
-    for (const key of wanted.map((device) => `former ${user} ${device}`)) {
-        if (!state.link.times.has(key)) state.link.times.set(key, state.nowMs);
-    }
     const asked = wanted.slice(0, devicesMax);
     const path = `users/${encodeURIComponent(user)}/keys?formerDevices=${asked}`;
     state.request("GET", path, undefined, (former) => takeFormer(state, user, asked, former));
     return true;
+}
+
+/**
+ * Takes the answer to `fetchKeys`, if a former holder or a locked sender key may be concerned.
+ *
+ * @param {State} state
+ * @param {string} user
+ * @param {Outcome} outcome
+ */
+export async function takeAnswer(state, user, outcome) {
+    if (await goesAhead(state, user, outcome)) return;
+    if (await takeAndUnlock(state, user, outcome)) await openHeld(state, user);
 }

@@ -85,10 +85,8 @@ export function repair(state) {
     const canAsk = (/** @type {string} */ author) => !state.people.get(author)?.newIdentity
         && !state.people.get(author)?.offered
         && !state.people.get(author)?.hasGoneBack && (state.contacts.get(author) || !state.link.fetching.has(author));
-    // In a group, the agreement to a new identity opens its sender key, so that needs no copy.
-    const open = unread.all.filter((waiting) => !isAwaited(waiting)).filter(({ incoming: { place, to } }) =>
-        canAsk(place.author)
-        || (nowMs - place.atMs >= copyLifetimeMs && !(isGroup(to) && state.people.get(place.author)?.newIdentity)));
+    const open = unread.all.filter((waiting) => !isAwaited(waiting))
+        .filter(({ incoming: { place }, nextTryMs }) => canAsk(place.author) || nowMs - nextTryMs >= copyLifetimeMs);
     for (const first of open) {
         if (nowMs < first.nextTryMs || asked.has(writerOf(first))) continue;
         asked.add(writerOf(first));

@@ -102,7 +102,7 @@ scenario("former holders: a chain that cannot be fetched holds the next one back
     bob.forgeAnswer = (path) => {
         if (!path.includes("formerDevices")) return;
         // From the second request on, a minute has passed.
-        if (failures++ > 0) bob.device.state.link.times.set(`former ${fay.name} ${fay.account.device}`, 0);
+        if (failures++ > 0) bob.device.state.link.times.set(`former ${fay.name}`, 0);
         throw Object.assign(new Error("a region is cut off"), { code: "UNAVAILABLE" });
     };
     await bob.start();
@@ -188,9 +188,33 @@ scenario("former holders: one who goes while the question about her is open is s
     await leave(second, bob.name, "of the second");
     await until("bob is asked", () => bob.trust.held.get(fay.name) === "newHolder");
     await leave(await succeed(second), bob.name, "of the third");
+    // One failed request, long after the first one, gives nothing up.
+    await bob.skip(61_000);
+    await until("bob is connected", () => bob.device.state.link.drainedAtMs);
+    bob.forgeAnswer = (path) => {
+        if (!path.includes("formerDevices")) return;
+        bob.forgeAnswer = () => {};
+        throw Object.assign(new Error("a node restarts"), { code: "UNAVAILABLE" });
+    };
     await bob.commands.agree(fay.name);
     await reads(bob, "of the second", "of the third");
 });
+
+scenario("former holders: the agreement to the present one opens her messages to a group without her", async () => {
+    const [bob, carol, fay] = await signUp("bob", "carol", "fay");
+    await tell(bob, fay.name, "hello", fay);
+    const { identity } = await bob.api.get(`users/${fay.name}/keys`);
+    await rest(bob, fay);
+    await bob.connection.ask(({ state }) => state.people.change(fay.name, { verified: identity }));
+    const next = await succeed(fay);
+    const { group } = await carol.commands.createGroup("hens", [bob.name, fay.name]);
+    await until("she is in the group", () => next.device.state.groups.get(group));
+    await tell(next, group, "to the group", carol);
+    await until("her key and her text wait", () => bob.device.state.unread.size === 2);
+    await next.close();
+    await bob.commands.agree(fay.name);
+    await reads(bob, "to the group");
+}, { hasFaults: true });
 
 scenario("former holders: a next holder without keys gets nothing for the former one's devices", async () => {
     const [bob, carol, fay] = await signUp("bob", "carol", "fay");

@@ -15,8 +15,8 @@ import { readContent } from "../../../Sources/Web/encryption/content.js";
 import { withConfirmed } from "../../../Sources/Web/encryption/members.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
 import { followRestore } from "../../../Sources/Web/session/restores.js";
+import { decodeSample } from "../samples.js";
 import { same, test } from "../suite.js";
-import { load } from "../vectors.js";
 
 /** @typedef {import("../../../Sources/Web/device/state.js").State} State */
 
@@ -27,10 +27,7 @@ const [egg1, egg2, egg3, request] = [1000, 2000, 3000, 3001].map((ms) => startMs
 
 /** @param {"before the restore" | "after the restore"} when */
 async function open(when) {
-    // It is a plain script without types.
-    await import(new URL("../../released/samples/storage.js", import.meta.url).href);
-    const sample = await load("../released/records/browser-second-turn");
-    const { records, changes, keys } = await /** @type {any} */ (globalThis).sampleStorage.decode(sample);
+    const { records, changes, keys } = await decodeSample("browser-second-turn");
     const stored = new Map([...records, ...(when === "after the restore" ? changes : [])]);
     const device = await Device.open({ user: "alice", device: "1", token: "" }, stored, systemRandomness);
     const { state } = device;

@@ -24,8 +24,8 @@ import { result } from "../../../Sources/Web/history/transaction.js";
 import { backUp, backupState, unsavedCount } from "../../../Sources/Web/recovery/saving.js";
 import { short } from "../../../Sources/Web/recovery/writer.js";
 import { runFileTask } from "../../../Sources/Web/session/file-tasks.js";
+import { restoreSample } from "../samples.js";
 import { holds, same, test } from "../suite.js";
-import { load } from "../vectors.js";
 
 const account = { user: "alice", device: "9", token: "" };
 const writtenAtMs = 1_600_000_000_000;
@@ -70,11 +70,8 @@ class Nodes {
 function withSample(name, act) {
     if (!globalThis.indexedDB) return;
     test(`kept files: ${name}`, async () => {
-        // It is a plain script without types.
-        await import(new URL("../../released/samples/storage.js", import.meta.url).href);
         await clear();
-        const sample = JSON.stringify(await load("../released/records/browser-kept-files"));
-        await /** @type {any} */ (globalThis).sampleStorage.restore(sample);
+        await restoreSample("browser-kept-files");
         const [database, api, { now }] = [await Database.open(account), new Nodes(), Date];
         try {
             setClock(0);

@@ -10,14 +10,10 @@ import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js"
 import { Database } from "../../../Sources/Web/history/database.js";
 import { Intake } from "../../../Sources/Web/history/intake.js";
 import { ticks } from "../../../Sources/Web/history/ticks.js";
+import { decodeSample } from "../samples.js";
 import { same, test } from "../suite.js";
-import { load } from "../vectors.js";
 
-async function sample() {
-    // It is a plain script without types.
-    await import(new URL("../../released/samples/storage.js", import.meta.url).href);
-    return /** @type {any} */ (globalThis).sampleStorage.decode(await load("../released/records/browser-doubts"));
-}
+const sample = () => decodeSample("browser-doubts");
 
 test("doubts: a stored fork and a stored identity that went back still wait for the person", async () => {
     const own = await createDevice("alice", 9n, systemRandomness);

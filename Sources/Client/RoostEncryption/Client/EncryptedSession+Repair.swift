@@ -8,7 +8,7 @@ extension EncryptedSession {
         for index in unread.indices {
             guard let message = unread[index].message, let at = unread[index].nextTryAt, now >= at else { continue }
             if unread[index].awaitsAuthor(now: now), keys.ownChain.wasRecovered(keys.own.device) { continue }
-            guard canAsk(for: unread[index].incoming.place, now: now) else { continue }
+            guard canAsk(unread[index].incoming.place.from) || now.since(at) >= SentCopy.lifetime else { continue }
             let writer = unread[index].incoming.repairPeer
             guard !asked.contains(writer), due[writer, default: []].count < Content.listMax else { continue }
             unread[index].tries += 1
@@ -35,11 +35,9 @@ extension EncryptedSession {
     }
 
     /// A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
-    private func canAsk(for place: Incoming.Place, now: WallTime) -> Bool {
-        // In a group, the agreement opens the sender key, so that needs no copy.
-        if place.to.isGroup, awaitsIdentity(of: place.from) { return false }
-        let lacksChain: Bool = keys[place.from].chain.entries.isEmpty && isFetching(place.from)
-        return people[place.from]?.isUndecided != true && !lacksChain || now.since(place.sentAt) >= SentCopy.lifetime
+    private func canAsk(_ author: UserName) -> Bool {
+        let lacksChain: Bool = keys[author].chain.entries.isEmpty && isFetching(author)
+        return people[author]?.isUndecided != true && !lacksChain
     }
 
     private mutating func write(_ content: Content, to peer: RepairPeer, only: [DeviceID], renews: Bool = false) {

@@ -69,9 +69,6 @@ public struct EncryptedSession: Equatable, Sendable {
         unreadCount - unread.count { $0.message != nil || people[$0.incoming.place.from]?.hasNewIdentity == true }
     }
 
-    /// The authors of the messages that wait for their chain.
-    private var awaitedChains: [UserName] { unread.filter { $0.message == nil }.map(\.incoming.place.from) }
-
     /// Ends an event.
     mutating func finish() -> [Action] {
         changes.formUnion(keys.takeChanges().map(SessionRecord.keys) + copies.takeChanges())
@@ -114,7 +111,8 @@ public struct EncryptedSession: Equatable, Sendable {
         let mismatched = people.flatMap { user, person in person.mismatch.map { [user, $0.to] } ?? [] }
         // Drafts that wait for the person ask nothing, and the server may show another identity by now.
         let held: [UserName] = people.filter { $0.value.isUndecided }.map(\.key)
-        for user in Set([user] + awaitedChains + mismatched + held).sorted() { fetchKeys(of: user) }
+        let authors: [UserName] = unread.filter { $0.message == nil }.map(\.incoming.place.from)
+        for user in Set([user] + authors + mismatched + held).sorted() { fetchKeys(of: user) }
         continueLinking(now: now)
         pump(now: now, random: &random)
         return finish()
@@ -127,7 +125,9 @@ public struct EncryptedSession: Equatable, Sendable {
 
     /// The backlog has arrived.
     public mutating func drained(now: WallTime, random: inout some Randomness) -> [Action] {
-        forgetOld(now: now, waiting: Set(awaitedChains + groupItems.values.joined().map(\.sender)))
+        // A sender key can wait for an agreement that never comes. That must not keep all prekeys.
+        let direct: [UnreadMessage] = unread.filter { $0.message == nil && !$0.incoming.place.to.isGroup }
+        forgetOld(now: now, waiting: Set(direct.map(\.incoming.place.from) + groupItems.values.joined().map(\.sender)))
         beginChecks()
         // A later try than this was planned by a clock that has been set back since.
         let latest = now + UnreadMessage.pause

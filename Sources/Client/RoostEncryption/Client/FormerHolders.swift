@@ -26,7 +26,7 @@ struct FormerHolders: Equatable, Sendable {
     private(set) var questions: [UserName: [DeviceID]] = [:]
     /// Devices for which the nodes have shown no chain that may be taken. The present holder's can get one later.
     private var unexplained: [UserName: Set<DeviceID>] = [:]
-    private var firstAskedAt: [Reader: WallTime] = [:]
+    private var failingSince: [UserName: WallTime] = [:]
     private var waitingSince: [UserName: WallTime] = [:]
     /// The names whose last answer has waited.
     private(set) var deferred: Set<UserName> = []
@@ -35,7 +35,7 @@ struct FormerHolders: Equatable, Sendable {
         deferred.remove(name.user)
         let step: Step =
             questions.removeValue(forKey: name.user).map { judge(former: answer, to: $0, name, now: now) }
-            ?? judge(present: answer, name, now: now)
+            ?? judge(present: answer, name)
         if step == .take { unexplained[name.user] = nil }
         guard step != .ask, case .keys(let shown) = answer, name.isEnded(by: shown) else { return step }
         let waited: TimeSpan = now.since(waitingSince[name.user] ?? now)
@@ -54,7 +54,7 @@ struct FormerHolders: Equatable, Sendable {
         name.hasDrained && !name.needsStoredChain && deferred.remove(name.user) != nil
     }
 
-    private mutating func judge(present answer: EncryptedSession.Answer, _ name: NameBacklog, now: WallTime) -> Step {
+    private mutating func judge(present answer: EncryptedSession.Answer, _ name: NameBacklog) -> Step {
         var named: Set<DeviceID> = []
         switch answer {
         case .refused("UNKNOWN_USER", _), .refused("NO_KEYS", _): break
@@ -65,9 +65,6 @@ struct FormerHolders: Equatable, Sendable {
         let wanted: [DeviceID] = name.unknownDevices.subtracting(named.union(unexplained[name.user] ?? [])).sorted()
         guard !name.isOwn, !wanted.isEmpty else { return .take }
         questions[name.user] = Array(wanted.prefix(FormerHolders.devicesMax))
-        for reader in wanted.map({ Reader(user: name.user, device: $0) }) where firstAskedAt[reader] == nil {
-            firstAskedAt[reader] = now
-        }
         return .ask
     }
 
@@ -75,6 +72,7 @@ struct FormerHolders: Equatable, Sendable {
         former answer: EncryptedSession.Answer, to asked: [DeviceID], _ name: NameBacklog, now: WallTime
     ) -> Step {
         var devices: [DeviceID] = asked
+        let failedAt: WallTime = failingSince.removeValue(forKey: name.user) ?? now
         switch answer {
         case .refused("UNKNOWN_USER", _), .refused("NO_KEYS", _): break
         case .keys(let shown):
@@ -88,11 +86,9 @@ struct FormerHolders: Equatable, Sendable {
             if name.mayTake(chain, releasedAt: shown.releasedAt) { return .takeFormer }
             devices = asked.filter(chain.names)
         default:
+            failingSince[name.user] = failedAt
             // The region with the chain may be lost for good.
-            devices = asked.filter {
-                now.since(firstAskedAt[Reader(user: name.user, device: $0)] ?? now) >= FormerHolders.patience
-            }
-            if devices.isEmpty { return .take }
+            if now.since(failedAt) < FormerHolders.patience { return .take }
         }
         unexplained[name.user, default: []].formUnion(devices)
         return .ask

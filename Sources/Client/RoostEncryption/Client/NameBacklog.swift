@@ -17,7 +17,7 @@ struct NameBacklog {
         (self.user, identity, isOwn) = (user, session.identity(of: user), user == session.user)
         (chain, person) = (session.keys[user].chain, session.people[user] ?? PersonState())
         (unread, groupItems) = (session.unread, session.groupItems)
-        (hasDrained, waitingCount) = (session.link.hasDrained, session.unreadCount)
+        (hasDrained, waitingCount) = (session.link.hasDrained, session.openingCount)
     }
 
     /// Whether an answer shows the name after a release, so that an earlier holder's messages could not be opened.

@@ -104,8 +104,11 @@ import Testing
         try server.wait(seconds: 90)
         #expect(bob.shown == [.text("first")] && bob.session.awaitsIdentity(of: fay))
 
+        // One failed request, long after the first one, gives nothing up.
+        isCutOff = true
         try server.pass(to: bob) { $0.agree(to: fay, now: $1, random: &$2) }
-        try server.wait(seconds: 3)
+        isCutOff = false
+        try server.wait(seconds: 5)
         #expect(bob.shown == ["first", "second", "third"].map { Content.text($0) })
         #expect(bob.session.hasNewHolder(fay) && !bob.posts.contains { !$0.isControl })
     }

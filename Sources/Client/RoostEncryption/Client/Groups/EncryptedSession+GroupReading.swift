@@ -102,8 +102,9 @@ extension EncryptedSession {
             }
         } catch {
             // The group goes on while an identity waits for the person. Its author may be gone before a repair.
-            let isLocked: Bool = error.code == .device && awaitsIdentity(of: incoming.place.from)
-            if isLocked { keep(incoming, as: nil) } else { count(error.code) }
+            let writer: Reader = incoming.writer
+            let isUnknown: Bool = error.code == .device && !keys[writer.user].chain.names(writer.device)
+            if isUnknown, awaitsIdentity(of: writer.user) { keep(incoming, as: nil) } else { count(error.code) }
         }
     }
 

@@ -165,10 +165,8 @@ public final class DataDirectory: Sendable {
         try controlFiles.write(checked(name), content)
     }
 
-    /// Whether the node could not start again. An emptied directory does not count: it must not pass for this node's.
-    var lacksIdentity: Bool {
-        !files.exists("\(path)/\(DataDirectory.identityName)") && files.exists("\(path)/\(DataDirectory.lockName)")
-    }
+    /// Whether the file is gone without which the node cannot start again.
+    var lacksIdentity: Bool { !files.exists("\(path)/\(DataDirectory.identityName)") }
 
     /// Releases the directory for other processes.
     public func close() {
