@@ -23,8 +23,8 @@ public struct SettingsCheck: Sendable {
     /// What may be meant as it is.
     public let warnings: [String]
 
-    /// Reads the settings as a node does.
-    public init(flags: [String: String], file: String?, environmentFile: String? = nil) {
+    /// Reads the settings as a node does. Unless they are `complete`, the node may have its data key from elsewhere.
+    public init(flags: [String: String], file: String?, environmentFile: String? = nil, complete: Bool = false) {
         let reading = SettingsReading(flags: flags, file: file, environmentFile: environmentFile)
         let settings = reading.errors.isEmpty ? reading.settings : nil
         self.settings = settings
@@ -33,10 +33,11 @@ public struct SettingsCheck: Sendable {
                 Row(name: setting.name, value: setting.show($0), source: reading.places[setting.name] ?? "default")
             }
         }
-        mistakes = reading.errors + reading.tolerated + (settings.map(SettingsCheck.obstacles) ?? [])
-        // The node may get its key from a flag that this check has not got.
-        let missingKey: String? = settings.flatMap { $0.dataKey.isEmpty ? SettingsCheck.refusal(ofDataKey: $0) : nil }
-        warnings = reading.warnings + (missingKey.map { ["data-key is not set: \($0)"] } ?? [])
+        let refusal: String? = settings.flatMap { $0.dataKey.isEmpty ? SettingsCheck.refusal(ofDataKey: $0) : nil }
+        let missingKey: [String] = refusal.map { ["data-key is not set, so a start would fail: \($0)"] } ?? []
+        let obstacles: [String] = settings.map(SettingsCheck.obstacles) ?? []
+        mistakes = reading.errors + reading.tolerated + obstacles + (complete ? missingKey : [])
+        warnings = reading.warnings + (complete ? [] : missingKey)
     }
 
     /// Why a start would refuse the data key. Other failures are no mistakes of the settings: there may be no log yet.
