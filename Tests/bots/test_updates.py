@@ -243,6 +243,9 @@ def test_a_file_that_waits_for_its_upload_is_reported_at_the_trust(stage, bot):
     former = stage.terminal("eve")
     bot.call("sendMessage", chat_id="@eve", text="for the first")
     former.see("for the first")
+    # Her receipt is ahead of this. Without it, the next message would wait for a check of her name.
+    former.write("robot", "I am the first eve")
+    bot.take(with_text("I am the first eve"))
     former.leave()
     give_out_again(stage.node, "eve")
     stage.terminal("eve-second").write("robot", "I am the second eve")
