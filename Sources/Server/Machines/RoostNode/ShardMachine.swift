@@ -568,6 +568,9 @@ public struct ShardMachine: Sendable {
         return replica.queue(of: user)
     }
 
+    /// Unlike ``counts``, this walks no account.
+    public var slotsQuarantined: Int { replica.missing.quarantinedCount }
+
     /// The numbers for `status`.
     public var counts: Counts {
         var counts = Counts()

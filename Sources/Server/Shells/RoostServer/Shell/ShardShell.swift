@@ -359,7 +359,7 @@ final class ShardShell: @unchecked Sendable {
         if start >= lastCounts.validUntil {
             lastCounts = (counts, start + min(Instant.now.since(start) * 2000, .seconds(60)))
         }
-        lastCounts.counts.sessions = clients.count
+        (lastCounts.counts.sessions, lastCounts.counts.slotsQuarantined) = (clients.count, machine.slotsQuarantined)
         return lastCounts.counts
     }
 
