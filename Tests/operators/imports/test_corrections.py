@@ -34,6 +34,12 @@ def recorded(node, text):
     return json.loads(run("audit", "--json", "--search", text, at=node)[0])["entries"]
 
 
+def test_a_repeated_import_says_that_it_disables_an_account_that_nobody_has_used(node):
+    load(node, HEADER + "unused,,,,active")
+    report, messages = load(node, HEADER + "unused,,,,disabled")
+    assert changes(report) == [("unused", "state", "active", "disabled")] and "row 2 (unused)" in messages
+
+
 def test_a_corrected_address_ends_the_link_that_went_to_the_wrong_one(node):
     first = links(load(node, HEADER + "ada,Ada Lee,ada@exmaple.org\nbo,Bo,bo@example.org")[0])
     second = HEADER + "ada,Ada Lee,ada@example.org\nbo,Bo Roy,bo@example.org\nnew,,ada@example.net"

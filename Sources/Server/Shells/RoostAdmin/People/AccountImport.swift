@@ -131,7 +131,7 @@ public struct AccountImport: Sendable {
         if row.isDisabled {
             // Nothing else is corrected, so no other cell can keep the account open.
             guard account.state == .active else { return nil }
-            outcome.changes = [AccountEdit.Change("state", from: "active", to: "disabled")]
+            outcome.changes = [Self.disabling]
             if mode == .update { try await access.change(row.name, .setDisabled(true)) }
             return nil
         }
@@ -192,9 +192,12 @@ public struct AccountImport: Sendable {
             let record = try await random.newRecord(of: password, client: client)
             account = try await access.change(row.name, .setPassword(from: unset, to: record, keepingOnly: nil))
         }
-        if row.isDisabled { account = try await access.change(row.name, .setDisabled(true)) }
-        return account
+        guard row.isDisabled else { return account }
+        if outcome.result != .created, account.state == .active { outcome.changes = [Self.disabling] }
+        return try await access.change(row.name, .setDisabled(true))
     }
+
+    private static var disabling: AccountEdit.Change { AccountEdit.Change("state", from: "active", to: "disabled") }
 
     /// The earlier link may be in somebody's inbox.
     private func keepsLink(_ account: Account, _ batch: Batch) async throws -> Bool {
