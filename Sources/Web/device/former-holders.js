@@ -199,6 +199,7 @@ async function goesAhead(state, user, outcome) {
     if (wanted.length === 0) {
         // The present holder's devices get a former chain later.
         state.link.unexplained.delete(user);
+        state.link.times.delete(`former ${user}`);
         return putsOff(state, user, answer);
     }
     const asked = wanted.slice(0, devicesMax);

@@ -63,7 +63,10 @@ struct FormerHolders: Equatable, Sendable {
         default: return .take
         }
         let wanted: [DeviceID] = name.unknownDevices.subtracting(named.union(unexplained[name.user] ?? [])).sorted()
-        guard !name.isOwn, !wanted.isEmpty else { return .take }
+        guard !name.isOwn, !wanted.isEmpty else {
+            failingSince[name.user] = nil
+            return .take
+        }
         questions[name.user] = Array(wanted.prefix(FormerHolders.devicesMax))
         return .ask
     }
