@@ -1,17 +1,20 @@
 """A name is given out again. What was meant for its former holder waits for the person."""
 
 import contextlib
+import json
 
 import pytest
 
 from harness import build, nodes
 from harness.operating import finish
 from harness.people import Chat
+from harness.waiting import wait_for
 from operators.test_identities import leave, ready
-from terminal.test_failures import LOGIN, Device, give_out_again
+from terminal.test_failures import LOGIN, Device, give_out_again, operate
 
 WARNING = "the name sam has a new holder"
 KEPT = 75
+SAMPLE = build.ROOT / "Tests/released/records/login-time"
 
 
 @pytest.fixture
@@ -146,3 +149,62 @@ def test_the_former_holders_messages_are_marked(node, person, stack, tmp_path):
     chat.prints("0 of 0 files")
     for text in chat.output.read_text(), (tmp_path / "export/chat.txt").read_text():
         assert " sam (deleted account): before" in text and " sam: after" in text
+
+
+def log_in_again(device):
+    """The output of the start that logs in. The one before learns of the logout."""
+    def chat():
+        words = build.ROOST, "chat", device.folder.name, *LOGIN
+        result = finish(*words, input="/to bob\n/history\n", code=None, env=device.environment)
+        return result.stdout + result.stderr
+
+    wait_for("the logout", lambda: chat() and not device.sql("SELECT 1 FROM setting WHERE name = 'token'"))
+    return chat()
+
+
+@pytest.mark.parametrize("leftover", ["messages and no time of login", "only the time of login"])
+def test_the_next_holder_gets_nothing_from_the_leavers_directory(node, stack, tmp_path, leftover):
+    _, sam = (Device(name, node, tmp_path, stack) for name in ("bob", "sam"))
+    assert sam.sql("DELETE FROM setting WHERE name = 'loggedInAtMs' RETURNING 1") == [(1,)]
+    if leftover == "only the time of login":
+        name, value = json.loads(SAMPLE.read_text())["setting"]
+        sam.sql("INSERT INTO setting VALUES (?, ?)", name, value.encode())
+    else:
+        sam.roost("send", "bob", "salary")
+    before = sam.sql("SELECT * FROM message")
+    give_out_again(node, "sam")
+    holder = Device("sam", node, tmp_path / "next", stack)
+    refusal = log_in_again(sam)
+    assert "the history of an earlier account with the name sam" in refusal and "salary" not in refusal
+    assert len(sam.sql("SELECT * FROM message")) == len(before)
+    devices = finish(build.ROOST, "chat", "sam", input="/devices\n", env=holder.environment).stdout
+    assert devices.count("Terminal") == 1, devices
+
+
+def test_the_next_holder_keeps_her_own_history_across_a_logout(node, stack, tmp_path):
+    for name in "bob", "sam":
+        Device(name, node, tmp_path, stack)
+    give_out_again(node, "sam")
+    holder = Device("sam", node, tmp_path / "next", stack)
+    holder.roost("send", "bob", "my own words")
+    [(device,)] = holder.sql("SELECT json FROM setting WHERE name = 'device'")
+    operate(node, "log-out", "sam", str(json.loads(device)))
+    assert "my own words" in log_in_again(holder)
+
+
+def test_the_next_holder_keeps_her_history_if_a_restore_makes_the_operator_repeat_the_release(node, stack, tmp_path):
+    for name in "bob", "sam":
+        Device(name, node, tmp_path, stack)
+    data = "--data", node.folder / "data"
+    finish(build.ROOST, "backup", tmp_path / "backup", *data)
+    give_out_again(node, "sam")
+    holder = Device("sam", node, tmp_path / "next", stack)
+    holder.roost("send", "bob", "my own words")
+    node.kill()
+    (node.folder / "data").rename(tmp_path / "lost")
+    node.start()
+    node.wait_until_ready("/livez")
+    finish(build.ROOST, "restore", tmp_path / "backup", "--expect", 1, *data)
+    give_out_again(node, "sam")
+    nodes.register(node, "sam")
+    assert "my own words" in log_in_again(holder)

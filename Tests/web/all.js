@@ -32,6 +32,7 @@ import "./session/push.test.js";
 import "./session/readers.test.js";
 import "./session/restores.test.js";
 import "./session/session.test.js";
+import "./session/succession.test.js";
 import "./session/tabs.test.js";
 
 export { runTests } from "./suite.js";

@@ -10,6 +10,7 @@ import { requestOnce } from "../history/transaction.js";
  * @property {string} [lastToken] The refused one, while the device may get a new one and keep its keys.
  * @property {string} [devicePass] Lets the next login go ahead of strangers who guess passwords. It opens nothing.
  * @property {string} [recoveryCode] With which the person has just logged in. It is never stored.
+ * @property {number} [loggedInAtMs] When this device began, by this computer's clock.
  * @property {boolean} [isBack] An earlier device of the account has left its history here.
  */
 
@@ -25,8 +26,9 @@ const loadDatabase = () => import("../history/database.js");
 export const loadAccount = () => use((store) => store.get(key), "readonly");
 
 /** @param {Account} account */
-export async function keepAccount({ user, device, token, lastToken, isBack, devicePass }) {
-    const kept = { user, device, token, isBack, ...(lastToken && { lastToken }), ...(devicePass && { devicePass }) };
+export async function keepAccount({ user, device, token, lastToken, isBack, devicePass, loggedInAtMs }) {
+    const optional = Object.entries({ lastToken, devicePass, loggedInAtMs }).filter(([, value]) => value);
+    const kept = { user, device, token, isBack, ...Object.fromEntries(optional) };
     await use((store) => store.put(kept, key), "readwrite", { durability: "strict" });
 }
 

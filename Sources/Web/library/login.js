@@ -1,4 +1,5 @@
 import { renewWith } from "../account/renewal.js";
+import { isOfFormerHolder, undoLogin } from "../account/succession.js";
 import { Api } from "../api/api.js";
 import { result, Transactions } from "../history/transaction.js";
 import { AppDatabase } from "./app-database.js";
@@ -86,8 +87,14 @@ export class Login {
 
     /** @param {Account} account Of a new device. @param {Account | undefined} before @returns {Promise<Account>} */
     async #begin(account, before) {
+        const api = new Api(account.token, this.#origin);
+        if (before && await isOfFormerHolder(before, new AppDatabase(this.#store, before), api)) {
+            await undoLogin(api);
+            throw new Failure("otherAccount",
+                `this directory belongs to an earlier account with the name ${before.user}: log in with another one`);
+        }
         if (before) await this.#retire(before);
-        return this.#keep(account);
+        return this.#keep({ ...account, loggedInAtMs: Date.now() });
     }
 
     /** @param {Account} account @returns {Promise<unknown>} What still waits enters the inbox as unreadable. */
@@ -104,8 +111,8 @@ export class Login {
     }
 
     /** @param {Account} account @returns {Promise<Account>} */
-    async #keep({ user, device, token, devicePass }) {
-        const account = { user, device, token, devicePass };
+    async #keep({ user, device, token, devicePass, loggedInAtMs }) {
+        const account = { user, device, token, devicePass, loggedInAtMs };
         await this.#transactions.run((transaction) => transaction.objectStore("payloads").put(account, accountKey),
             "payloads", "readwrite", { durability: "strict" });
         return account;

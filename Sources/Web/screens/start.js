@@ -69,8 +69,6 @@ const loadFarewells = () => import("./login/farewells.js").catch((error) => {
     throw error;
 });
 
-const mayDeleteChats = async () => (await loadFarewells()).mayDeleteChats();
-
 /** @param {Account} account @param {Known} known */
 async function tellRemoved(account, known) {
     const { user, device, lastToken } = account;
@@ -78,7 +76,7 @@ async function tellRemoved(account, known) {
     const { hasLostKeys } = await import("./home/home.js");
     const notice = mayRenew ? "ended" : hasLostKeys(device) ? "keyless" : "removed";
     tell(notice, { name: user, ...known }, button(t("Delete the chats"), async () => {
-        if (!await mayDeleteChats()) return;
+        if (!await (await loadFarewells()).mayDeleteChats()) return;
         await forget(user);
         showGate("login", enter, known);
     }, "text-btn"));
@@ -88,10 +86,13 @@ async function tellRemoved(account, known) {
 async function enter(account) {
     const before = await loadAccount();
     const isRenewed = before?.device === account.device;
-    account.isBack = before?.user === account.user;
-    // The provider may have chosen another account without a question.
-    if (before?.lastToken && !account.isBack && !await mayDeleteChats()) return location.reload();
-    if (before && !isRenewed) await (account.isBack ? retireAccount(before) : forget(before.user, []));
+    Object.assign(account, { isBack: isRenewed, loggedInAtMs: isRenewed ? before?.loggedInAtMs : Date.now() });
+    if (before && !isRenewed) {
+        const fate = await (await import("./login/earlier-chats.js")).fateOfChats(before, account);
+        if (fate === "refuse") return location.reload();
+        account.isBack = fate === "keep";
+        await (account.isBack ? retireAccount(before) : forget(before.user, []));
+    }
     await keepAccount(account);
     // Without this, some browsers delete everything after a few weeks.
     void navigator.storage?.persist?.();

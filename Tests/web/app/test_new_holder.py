@@ -1,5 +1,7 @@
 """A name is given out again, and a browser knew its former holder."""
 
+import json
+
 from .test_joining import operate
 from .test_recovery import link
 
@@ -73,3 +75,24 @@ def test_only_direct_messages_to_the_new_holder_wait(world):
     second.push("Go on anyway")
     holder.see(".msg", "Contract")
     second.tell(holder, "No second question")
+
+
+def test_the_next_holder_gets_none_of_the_chats_in_the_leavers_browser(world):
+    mira, tab = world.person("mira"), world.person("sam")
+    mira.open_chat(tab.name)
+    mira.say("Salary")
+    tab.open_chat(mira.name)
+    tab.see(".msg", "Salary")
+    for verb in "delete", "release":
+        operate(world, "user", verb, tab.name, "--yes")
+    tab.push("Log in again")
+    tab.click(".tabs a", "Create account")
+    tab.submit()
+    tab.see("dialog", "the chats of an earlier account with this name")
+    tab.click("dialog button", "Keep them")
+    tab.push("Log in again")
+    assert not json.loads(operate(world, "user", "show", tab.name, "--json"))["devices"]
+    tab.submit()
+    tab.click("dialog button", "Delete")
+    tab.until("document.querySelector('.app')?.home.client.trust.standing === 'listed'")
+    assert tab.page.evaluate("(name) => document.querySelector('.app').home.client.entries(name, 99)", mira.name) == []

@@ -15,7 +15,7 @@ from harness.build import ROOT
 from harness.http_client import request
 from harness.nodes import register
 from harness.waiting import PATIENCE, wait_for
-from terminal.test_failures import LOGIN, Device
+from terminal.test_failures import LOGIN, Device, give_out_again
 from terminal.test_scripts import DAY, HOUR, chat, read
 
 HERE = pathlib.Path(__file__).resolve().parent
@@ -117,6 +117,20 @@ def bob(start_cluster, tmp_path):
     [node] = start_cluster(1, slots=8).nodes
     with contextlib.ExitStack() as stack:
         yield Device("bob", node, tmp_path, stack), node.url
+
+
+def test_the_next_holder_of_a_name_cannot_log_in_to_the_leavers_directory(app, start_cluster):
+    [node] = start_cluster(1, slots=8).nodes
+    (app / "holder.mjs").write_text(f"""
+        import {{ RoostClient }} from "roost-client";
+        const client = await RoostClient.open({{ directory: "sam", node: "{node.url}" }});
+        while (process.argv[2] && client.state !== "loggedOut") await new Promise((done) => setTimeout(done, 30));
+        console.log(await client.register({{ name: "sam", password: "correct horse" }})
+            .then(() => client.send("salary", {{ to: "sam" }})).then(() => "sent", ({{ kind }}) => kind));
+        await client.close();""")
+    assert check("node", "--no-warnings", "holder.mjs", cwd=app, timeout=PATIENCE) == "sent\n"
+    give_out_again(node, "sam")
+    assert check("node", "--no-warnings", "holder.mjs", "next", cwd=app, timeout=PATIENCE) == "otherAccount\n"
 
 
 def test_a_message_follows_the_timer_that_the_backlog_brings(app, bob):

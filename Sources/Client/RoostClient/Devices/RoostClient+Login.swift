@@ -66,9 +66,13 @@ extension RoostClient {
         }
         let granted = try RoostClient.decode(Credentials.self, from: answer.body)
         let pass: String? = try RoostClient.decode(GrantedPass.self, from: answer.body).devicePass
+        if login.owner != nil, granted.device != login.device {
+            try await Succession.refuseFormerHistory(of: name.text, token: granted.token, in: self)
+        }
         try step { step in
             if granted.device != login.device {
                 try step.history.forgetDevice()
+                try Succession.noteLogin(in: step.history, at: now.wallTime)
                 let random = GeneratedRandomness(SystemRandomNumberGenerator())
                 machine = try DeviceMachine(user: name, device: granted.device, random: random)
                 machine?.showsUnencrypted = try step.history.hasFormerState

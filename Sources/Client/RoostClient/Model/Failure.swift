@@ -7,7 +7,8 @@ extension RoostClient {
     public enum Failure: LocalizedError, Equatable, Sendable, CustomStringConvertible {
         /// Another client, in this process or another, has opened the directory.
         case directoryInUse(path: String)
-        /// The directory belongs to this other account.
+        /// The directory belongs to this other account. It may have had the same name: `register` has then
+        /// created the new account, so log in to it with another directory.
         case otherAccount(user: String)
         /// The database or a file cannot be read or written. Nothing was changed.
         case storage(reason: String)
@@ -50,7 +51,7 @@ extension RoostClient {
         public var description: String {
             switch self {
             case .directoryInUse(let path): "another client is using \(path): close it first"
-            case .otherAccount(let user): "this history belongs to \(user): use another directory"
+            case .otherAccount(let user): "this history belongs to another account (\(user)): use another directory"
             case .closed: "the client is closed: open it again"
             case .cancelled: "the task was cancelled"
             case .notLoggedIn: "this device is not logged in: log in or register"

@@ -142,6 +142,10 @@ struct ClientOptions: ParsableArguments {
                     "\(error). This device was logged in as \(user) before, so it creates no account of that name. If "
                         + "the account is gone, move \(directory.url.path) with its history to another folder, and "
                         + "register again")
+            case .otherAccount(user):
+                throw ChatFailure(
+                    "\(directory.url.path) has the history of an earlier account with the name \(user). Delete it or "
+                        + "move it to another folder, and log in again")
             case .wrongCredentials where !register: throw ChatFailure("\(error): to create the account, add --register")
             case .tooManyDevices(let devices) where devices.contains(where: \.isLinked):
                 throw ChatFailure("\(error). Add --replace and its number. Only the linked ones have the keys")

@@ -15,6 +15,9 @@ public protocol RegisterService: Sendable {
     /// When the cluster was restored from a backup; `nil` if it was not.
     var restoredAt: WallTime? { get async }
 
+    /// The time of that backup.
+    var backupAt: WallTime? { get async }
+
     /// When a user's home region was restored from a backup; `nil` if it was not.
     func restoreTime(of user: UserName) async -> WallTime?
 
@@ -34,6 +37,9 @@ extension RegisterService {
 
     /// Registers without a ring are never restored.
     public var restoredAt: WallTime? { nil }
+
+    /// Registers without a ring come from no backup.
+    public var backupAt: WallTime? { nil }
 
     /// Without regions, this cluster is everybody's home.
     public func restoreTime(of user: UserName) async -> WallTime? { await restoredAt }

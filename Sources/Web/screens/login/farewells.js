@@ -49,7 +49,7 @@ export function showDeletion(isComplete, click) {
     showNotice({ title, text, button: { text: t("Done"), click } });
 }
 
-export const mayDeleteChats = () => ask({
-    title: t("Delete the chats?"), text: t("They are gone from this browser for good."), keep: t("Keep them"),
+export const mayDeleteChats = (text = t("They are gone from this browser for good.")) => ask({
+    title: t("Delete the chats?"), text, keep: t("Keep them"),
     choices: [{ value: "delete", text: t("Delete"), isBad: true }],
 });

@@ -18,6 +18,9 @@ struct LookupResources: ClientFeature {
         var releasedAtMs: UInt64?
         /// When an operator gave the name back, after the loss of its account.
         var returnedAtMs: UInt64?
+        /// Only beside the release of the caller's own name: the time that the last restore has lost.
+        var backupAtMs: UInt64?
+        var restoredAtMs: UInt64?
 
         init(_ account: Account) {
             user = account.name.text
@@ -42,7 +45,14 @@ struct LookupResources: ClientFeature {
             throw Denial.unknownUser
         }
         var person = Person(account)
-        person.releasedAtMs = try await access.releaseTime(of: name)?.milliseconds
+        var released: WallTime? = try await access.releaseTime(of: name)
+        if name == caller.name, released != nil {
+            // A device would take its own history for that of a namesake in a region that was linked later.
+            released = try await access.handoverTime(of: name) ?? released
+            person.backupAtMs = await access.registers.backupAt?.milliseconds
+            person.restoredAtMs = await access.registers.restoredAt?.milliseconds
+        }
+        person.releasedAtMs = released?.milliseconds
         person.returnedAtMs = try await access.registers.releaseTime(at: Address(name).part(.returned))?.milliseconds
         return try person.response(from: request, context: context)
     }

@@ -27,6 +27,10 @@ struct ShardRegisters: RegisterService {
         get async { await control.read { $0.record?.restoration?.restoredAt } }
     }
 
+    var backupAt: WallTime? {
+        get async { await control.read { $0.record?.restoration?.backupAt } }
+    }
+
     var ownRegion: ClusterID? { otherRegions.isEmpty ? nil : linkedAs }
 
     var linkedAs: ClusterID? { control.regionCalls.linkedAs }
