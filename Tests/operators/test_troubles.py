@@ -53,7 +53,9 @@ def test_a_data_key_that_does_not_fit_the_log_fails_the_check_of_the_settings(ro
         assert (bool(result.returncode), "contains this key" in result.stdout + result.stderr) == (code, code), result
     assert "contains this key" in finish(roost, "doctor", "--config", settings, code=1).stdout
     settings.write_text(f"data: {node.folder / 'data'}\n")
-    result = finish(roost, "config", "check", "--config", settings, code=None)
-    assert result.returncode != 0
-    assert "data-key is not set" in result.stdout + result.stderr
+    (tmp_path / "variables").touch()
+    # Without its variables, the node may be started by hand, with the key as a flag.
+    for words, fails in ([], False), (["--env-file", tmp_path / "variables"], True):
+        result = finish(roost, "config", "check", "--config", settings, *words, code=None)
+        assert "data-key is not set" in result.stdout + result.stderr and bool(result.returncode) == fails
     assert "data-key is not set" in finish(roost, "doctor", "--config", settings, code=None).stdout

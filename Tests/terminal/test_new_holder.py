@@ -187,6 +187,8 @@ def test_the_next_holder_keeps_her_own_history_across_a_logout(node, stack, tmp_
     give_out_again(node, "sam")
     holder = Device("sam", node, tmp_path / "next", stack)
     holder.roost("send", "bob", "my own words")
+    # Her clock was five minutes behind.
+    holder.sql("UPDATE setting SET json = CAST(json - 300000 AS BLOB) WHERE name = 'loggedInAtMs'")
     [(device,)] = holder.sql("SELECT json FROM setting WHERE name = 'device'")
     operate(node, "log-out", "sam", str(json.loads(device)))
     assert "my own words" in log_in_again(holder)

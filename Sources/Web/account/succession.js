@@ -3,6 +3,9 @@
 /** @typedef {import("./account.js").Account} Account */
 /** @typedef {Pick<import("../api/api.js").Api, "get" | "request">} Api */
 
+/** How far the clock may have been behind at the login. */
+const slackMs = 600_000;
+
 /**
  * Whether a history is that of an earlier account with this name. If that cannot be told, the new device logs out.
  *
@@ -14,16 +17,16 @@
 export async function isOfFormerHolder({ user, loggedInAtMs }, database, api) {
     try {
         const { releasedAtMs = 0, returnedAtMs = 0, backupAtMs, restoredAtMs } = await api.get(`users/${user}`);
-        if (releasedAtMs <= returnedAtMs) return false;
+        if (releasedAtMs <= Math.max(returnedAtMs, loggedInAtMs ?? 0)) return false;
         // The restore may have lost this account. The release is then that of the holder before, repeated.
         if (loggedInAtMs && backupAtMs < loggedInAtMs && loggedInAtMs < restoredAtMs) return false;
-        let firstAtMs = Infinity;
+        let firstAtMs = (loggedInAtMs ?? Infinity) + slackMs;
         for await (const { author, atMs, message } of database.everyEntry()) {
             // The nodes date what others write, so that excuses a slow clock.
             if (atMs >= releasedAtMs && message && author !== user) return false;
             firstAtMs = Math.min(firstAtMs, atMs);
         }
-        return (loggedInAtMs ?? firstAtMs) < releasedAtMs;
+        return firstAtMs < releasedAtMs;
     } catch (error) {
         await undoLogin(api);
         throw error;

@@ -16,7 +16,8 @@ function judge(before, answer, entries, requests = []) {
     return isOfFormerHolder({ ...account, ...before }, fake, fake);
 }
 
-const [earlier, later] = [{ releasedAtMs: atMs - 1 }, { releasedAtMs: atMs + 1 }];
+const laterMs = atMs + 3_600_000;
+const [earlier, later] = [{ releasedAtMs: atMs - 1 }, { releasedAtMs: laterMs }];
 const old = { author: "bob", atMs: atMs - 9, message: "a" };
 
 test("succession: a release after the last login ends a history, also an empty one", async () => {
@@ -25,8 +26,13 @@ test("succession: a release after the last login ends a history, also an empty o
 });
 
 test("succession: only a message from somebody else excuses a slow clock", async () => {
-    const since = { ...old, atMs: atMs + 1 };
+    const since = { ...old, atMs: laterMs };
     same([await judge({}, later, [old, since]), await judge({}, later, [{ ...since, author: user }])], [false, true]);
+});
+
+test("succession: shortly after the login, a release ends only a history with an earlier message", async () => {
+    const soon = { releasedAtMs: atMs + 5000 };
+    same([await judge({}, soon, []), await judge({}, soon, [old])], [false, true]);
 });
 
 test("succession: without a noted login, the first message counts", async () => {
@@ -35,7 +41,7 @@ test("succession: without a noted login, the first message counts", async () => 
 });
 
 test("succession: a name that was given back keeps its history", async () => {
-    same(await judge({}, { ...later, returnedAtMs: atMs + 1 }, [old]), false);
+    same(await judge({}, { ...later, returnedAtMs: laterMs }, [old]), false);
 });
 
 test("succession: a release that is repeated after a restore spares a login from the lost time", async () => {

@@ -6,6 +6,8 @@ import RoostCore
 /// An operator can give a leaver's name and computer to the same new person.
 struct Succession: Decodable {
     private static let loginName: String = "loggedInAtMs"
+    /// How far the clock may have been behind at the login.
+    private static let slackMs: Int64 = 600_000
 
     private let releasedAtMs: Int64?
     private let returnedAtMs: Int64?
@@ -43,10 +45,12 @@ struct Succession: Decodable {
         let loggedInAtMs: Int64? = try history.value(Int64.self, named: Succession.loginName)
         // The restore may have lost this account. The release is then that of the holder before, repeated.
         if let time = loggedInAtMs, backupAtMs ?? .max < time, time < restoredAtMs ?? 0 { return false }
+        guard loggedInAtMs ?? 0 < releasedAtMs else { return false }
+        let isClearlyOlder: Bool = loggedInAtMs.map { $0 + Succession.slackMs < releasedAtMs } ?? false
         let query: String = """
-            SELECT 1 WHERE coalesce(?3, (SELECT min(time) FROM message)) < ?1
+            SELECT 1 WHERE (?3 OR EXISTS (SELECT 1 FROM message WHERE time < ?1))
             AND NOT EXISTS (SELECT 1 FROM message WHERE time >= ?1 AND hash IS NOT NULL AND author <> ?2)
             """
-        return try !history.rows(query, [releasedAtMs, user, loggedInAtMs]).isEmpty
+        return try !history.rows(query, [releasedAtMs, user, isClearlyOlder]).isEmpty
     }
 }

@@ -45,7 +45,8 @@ struct ConfigCommand: ParsableCommand {
             let isService = path == nil || path == HostFiles.standardSettings
             let check = SettingsCheck(
                 flags: flags.values, file: path,
-                environmentFile: envFile ?? (isService ? present(HostFiles.standardVariables) : nil), complete: true)
+                environmentFile: envFile ?? (isService ? present(HostFiles.standardVariables) : nil),
+                complete: envFile != nil || path == HostFiles.standardSettings)
             if json {
                 try printJSON(Report(settings: check.rows, mistakes: check.mistakes, warnings: check.warnings))
             } else {

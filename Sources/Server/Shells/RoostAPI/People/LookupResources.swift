@@ -49,8 +49,10 @@ struct LookupResources: ClientFeature {
         if name == caller.name, released != nil {
             // A device would take its own history for that of a namesake in a region that was linked later.
             released = try await access.handoverTime(of: name) ?? released
-            person.backupAtMs = await access.registers.backupAt?.milliseconds
-            person.restoredAtMs = await access.registers.restoredAt?.milliseconds
+            if try await access.registers.foreignRegion(of: Address(name)) == nil {
+                person.backupAtMs = await access.registers.backupAt?.milliseconds
+                person.restoredAtMs = await access.registers.restoredAt?.milliseconds
+            }
         }
         person.releasedAtMs = released?.milliseconds
         person.returnedAtMs = try await access.registers.releaseTime(at: Address(name).part(.returned))?.milliseconds

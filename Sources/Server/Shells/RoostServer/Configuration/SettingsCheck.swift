@@ -34,7 +34,7 @@ public struct SettingsCheck: Sendable {
             }
         }
         let refusal: String? = settings.flatMap { $0.dataKey.isEmpty ? SettingsCheck.refusal(ofDataKey: $0) : nil }
-        let missingKey: [String] = refusal.map { ["data-key is not set, so a start would fail: \($0)"] } ?? []
+        let missingKey: [String] = refusal.map { ["data-key is not set, and no start works without it: \($0)"] } ?? []
         let obstacles: [String] = settings.map(SettingsCheck.obstacles) ?? []
         mistakes = reading.errors + reading.tolerated + obstacles + (complete ? missingKey : [])
         warnings = reading.warnings + (complete ? [] : missingKey)
