@@ -70,7 +70,7 @@ function writersOf(state, user) {
 const lockedKeys = (state, user) => state.unread.all.filter(({ incoming: { place, to, body, device } }) =>
     place.author === user && isGroup(to) && body[0] === formats.person && !isKnown(state, user, device));
 
-/** @type {typeof takeFetchedKeys} */
+/** @param {State} state @param {string} user @param {Outcome} outcome @param {boolean} [isFormer] */
 async function takeAndUnlock(state, user, outcome, isFormer) {
     const locked = lockedKeys(state, user);
     const isFinal = await takeFetchedKeys(state, user, outcome, isFormer);

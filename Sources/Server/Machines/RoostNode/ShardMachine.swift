@@ -569,7 +569,7 @@ public struct ShardMachine: Sendable {
     }
 
     /// Unlike ``counts``, this walks no account.
-    public var slotsQuarantined: Int { replica.missing.quarantinedCount }
+    public var slotsQuarantined: Int { replica.slotsQuarantined }
 
     /// The numbers for `status`.
     public var counts: Counts {

@@ -37,11 +37,13 @@ extension ReplicaMachine {
         bundles.mailboxSizes(in: slot) + accounts.mailboxSizes(in: slot)
     }
 
+    var slotsQuarantined: Int { missing.quarantinedCount }
+
     func count(into counts: inout ShardMachine.Counts) {
         accounts.count(into: &counts)
         bundles.count(into: &counts)
         counts.accounts = counts.idleAccounts + counts.cachedAccounts
-        counts.slotsQuarantined = missing.quarantinedCount
+        counts.slotsQuarantined = slotsQuarantined
     }
 
     /// When to call ``timerFired(now:wallTime:into:)`` next.
