@@ -58,4 +58,8 @@ def test_a_data_key_that_does_not_fit_the_log_fails_the_check_of_the_settings(ro
     for words, fails in ([], False), (["--env-file", tmp_path / "variables"], True):
         result = finish(roost, "config", "check", "--config", settings, *words, code=None)
         assert "data-key is not set" in result.stdout + result.stderr and bool(result.returncode) == fails
-    assert "data-key is not set" in finish(roost, "doctor", "--config", settings, code=None).stdout
+        assert "The settings are valid." not in result.stdout
+    node.start()
+    node.wait_until_ready()
+    settings.touch()
+    assert "Give it the data key before you restart it" in finish(roost, "doctor", "--config", settings, code=1).stdout

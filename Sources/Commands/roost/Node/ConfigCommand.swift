@@ -60,7 +60,8 @@ struct ConfigCommand: ParsableCommand {
             if !rows.isEmpty { for line in TextTable(["SETTING", "FROM", "VALUE"], rows).lines { Output.line(line) } }
             for line in check.warnings { Output.warning("Warning: \(line)") }
             for line in check.mistakes { Output.warning("Error: \(line)") }
-            if check.mistakes.isEmpty { Output.line("The settings are valid.") }
+            let condition: String = check.lacksDataKey ? " only if the node gets --data-key from elsewhere" : ""
+            if check.mistakes.isEmpty { Output.line("The settings are valid\(condition).") }
         }
     }
 }

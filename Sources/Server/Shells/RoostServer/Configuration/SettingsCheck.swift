@@ -22,6 +22,8 @@ public struct SettingsCheck: Sendable {
     public let mistakes: [String]
     /// What may be meant as it is.
     public let warnings: [String]
+    /// Whether the log needs a data key that these settings lack.
+    public let lacksDataKey: Bool
 
     /// Reads the settings as a node does. Unless they are `complete`, the node may have its data key from elsewhere.
     public init(flags: [String: String], file: String?, environmentFile: String? = nil, complete: Bool = false) {
@@ -35,6 +37,7 @@ public struct SettingsCheck: Sendable {
         }
         let refusal: String? = settings.flatMap { $0.dataKey.isEmpty ? SettingsCheck.refusal(ofDataKey: $0) : nil }
         let missingKey: [String] = refusal.map { ["data-key is not set, and no start works without it: \($0)"] } ?? []
+        lacksDataKey = refusal != nil
         let obstacles: [String] = settings.map(SettingsCheck.obstacles) ?? []
         mistakes = reading.errors + reading.tolerated + obstacles + (complete ? missingKey : [])
         warnings = reading.warnings + (complete ? [] : missingKey)
