@@ -40,6 +40,12 @@ def test_a_repeated_import_says_that_it_disables_an_account_that_nobody_has_used
     assert changes(report) == [("unused", "state", "active", "disabled")] and "row 2 (unused)" in messages
 
 
+def test_a_suspension_in_the_column_for_googles_uploads_counts():
+    sheet = "Email Address [Required],Status [READ ONLY],New Status [UPLOAD ONLY]\n"
+    report = load(None, sheet + "gone@example.org,Active,Suspended\nhere@example.org,Active,")[0]
+    assert [user["state"] for user in report["users"]] == ["disabled", "active"]
+
+
 def test_a_corrected_address_ends_the_link_that_went_to_the_wrong_one(node):
     first = links(load(node, HEADER + "ada,Ada Lee,ada@exmaple.org\nbo,Bo,bo@example.org")[0])
     second = HEADER + "ada,Ada Lee,ada@example.org\nbo,Bo Roy,bo@example.org\nnew,,ada@example.net"

@@ -17,7 +17,7 @@ public enum UserField: String, CaseIterable, Sendable {
         case .lastName: ["lastname", "surname", "familyname"]
         case .email: ["email", "emailaddress", "mail", "primaryemail"]
         case .mobile: ["mobile", "mobilenumber", "mobilephone", "phone", "phonenumber", "telephone"]
-        case .state: ["state", "status", "accountstatus", "userstatus"]
+        case .state: ["state", "status", "accountstatus", "userstatus", "newstatus"]
         }
     }
 }
