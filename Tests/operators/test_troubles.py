@@ -1,6 +1,7 @@
 """Commands name a trouble of a running node, and do not call it well."""
 
 import itertools
+import re
 
 from harness.operating import finish
 from harness.waiting import wait_for
@@ -53,13 +54,15 @@ def test_a_data_key_that_does_not_fit_the_log_fails_the_check_of_the_settings(ro
         assert (bool(result.returncode), "contains this key" in result.stdout + result.stderr) == (code, code), result
     assert "contains this key" in finish(roost, "doctor", "--config", settings, code=1).stdout
     settings.write_text(f"data: {node.folder / 'data'}\n")
-    (tmp_path / "variables").touch()
-    # Without its variables, the node may be started by hand, with the key as a flag.
-    for words, fails in ([], False), (["--env-file", tmp_path / "variables"], True):
-        result = finish(roost, "config", "check", "--config", settings, *words, code=None)
-        assert "data-key is not set" in result.stdout + result.stderr and bool(result.returncode) == fails
-        assert "The settings are valid." not in result.stdout
+    # The node has got its key as a flag so far.
+    assert "valid only if the node gets --data-key" in finish(roost, "config", "check", settings).stdout
+    without_key = settings.read_text()
+    settings.write_text(f"{without_key}data-key: {tmp_path / 'right'}\n")
+    node.command = [word for word in node.command if not str(word).startswith("--data-key")] + ["--config", settings]
     node.start()
     node.wait_until_ready()
-    settings.touch()
-    assert "Give it the data key before you restart it" in finish(roost, "doctor", "--config", settings, code=1).stdout
+    settings.write_text(without_key)
+    result = finish(roost, "config", "check", settings, code=None)
+    assert result.returncode != 0 and "Error: data-key is not set" in result.stderr
+    findings = finish(roost, "doctor", "--config", settings, code=1).stdout
+    assert re.search("failed +settings +data-key is not set", findings)

@@ -14,6 +14,8 @@ public struct NodePorts: Codable, Equatable, Sendable {
     public var listen: String
     /// The address that clients use, `host:port`.
     public var clients: String
+    /// True if the node has its data key from its file of settings. A check of that file cannot see a flag.
+    public var hasDataKeyInSettings: Bool?
 
     /// Creates the ports.
     public init(name: String, admin: String, listen: String, clients: String) {

@@ -45,8 +45,7 @@ struct ConfigCommand: ParsableCommand {
             let isService = path == nil || path == HostFiles.standardSettings
             let check = SettingsCheck(
                 flags: flags.values, file: path,
-                environmentFile: envFile ?? (isService ? present(HostFiles.standardVariables) : nil),
-                complete: envFile != nil || path == HostFiles.standardSettings)
+                environmentFile: envFile ?? (isService ? present(HostFiles.standardVariables) : nil))
             if json {
                 try printJSON(Report(settings: check.rows, mistakes: check.mistakes, warnings: check.warnings))
             } else {

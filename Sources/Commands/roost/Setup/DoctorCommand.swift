@@ -60,11 +60,8 @@ struct DoctorCommand: AsyncParsableCommand {
             // The node's trials and its certificate follow what it has read at its start.
             let secrets: [String] = Self.readAtStart.compactMap { settings.given[$0] }.filter(files.exists)
             for path in try ([files.settings] + secrets).filter(service.hasChangedSinceStart) {
-                let hasLostKey: Bool = check.lacksDataKey && path == files.settings
-                let advice: String =
-                    hasLostKey ? "Give it the data key before you restart it." : "Restart it, and run this again."
-                let text: String = "\(path) has changed since the node's start. \(advice)"
-                findings.append(Finding(hasLostKey ? .failed : .warning, "restart", text))
+                let text: String = "\(path) has changed since the node's start. Restart it, and run this again."
+                findings.append(Finding(.warning, "restart", text))
             }
             var page: StatusPage = try await StatusCommand.page(of: node)
             if files.isStandard { page.suffix = "" }

@@ -83,6 +83,8 @@ public struct NodeSettings: Equatable, Sendable {
     public internal(set) var mistakes: [String] = []
     /// The text of each setting that a flag, a variable or the file gives, by its name. It may contain secrets.
     public internal(set) var given: [String: String] = [:]
+    /// Whether the file of settings has named the data key.
+    public internal(set) var hasDataKeyInFile: Bool = false
     private var givenURL: String?
 
     /// The default settings.

@@ -152,8 +152,9 @@ package final class AdminPort: Sendable {
 
     /// Writes the port's address into the data directory, where commands on this machine look for it.
     package func publish(_ settings: NodeSettings, in directory: DataDirectory, _ logger: Logger) {
-        let ports = NodePorts(
+        var ports = NodePorts(
             name: settings.name, admin: address, listen: settings.listen, clients: settings.clientAdvertise)
+        if settings.hasDataKeyInFile { ports.hasDataKeyInSettings = true }
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         do {

@@ -1,3 +1,4 @@
+import Foundation
 import RoostCore
 import RoostSettings
 import RoostStorage
@@ -25,8 +26,8 @@ public struct SettingsCheck: Sendable {
     /// Whether the log needs a data key that these settings lack.
     public let lacksDataKey: Bool
 
-    /// Reads the settings as a node does. Unless they are `complete`, the node may have its data key from elsewhere.
-    public init(flags: [String: String], file: String?, environmentFile: String? = nil, complete: Bool = false) {
+    /// Reads the settings as a node does.
+    public init(flags: [String: String], file: String?, environmentFile: String? = nil) {
         let reading = SettingsReading(flags: flags, file: file, environmentFile: environmentFile)
         let settings = reading.errors.isEmpty ? reading.settings : nil
         self.settings = settings
@@ -39,8 +40,19 @@ public struct SettingsCheck: Sendable {
         let missingKey: [String] = refusal.map { ["data-key is not set, and no start works without it: \($0)"] } ?? []
         lacksDataKey = refusal != nil
         let obstacles: [String] = settings.map(SettingsCheck.obstacles) ?? []
-        mistakes = reading.errors + reading.tolerated + obstacles + (complete ? missingKey : [])
-        warnings = reading.warnings + (complete ? [] : missingKey)
+        let isMistake: Bool = lacksDataKey && file != nil && settings.map(SettingsCheck.hadDataKeyInFile) == true
+        mistakes = reading.errors + reading.tolerated + obstacles + (isMistake ? missingKey : [])
+        warnings = reading.warnings + (isMistake ? [] : missingKey)
+    }
+
+    /// At the node's last start. Otherwise it may get the key as a flag.
+    private static func hadDataKeyInFile(_ settings: NodeSettings) -> Bool {
+        do {
+            let file: Data = try Data(contentsOf: URL(filePath: "\(settings.dataDirectory)/\(NodePorts.fileName)"))
+            return try JSONDecoder().decode(NodePorts.self, from: file).hasDataKeyInSettings == true
+        } catch {
+            return false
+        }
     }
 
     /// Why a start would refuse the data key. Other failures are no mistakes of the settings: there may be no log yet.

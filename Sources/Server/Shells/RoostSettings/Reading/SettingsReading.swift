@@ -24,6 +24,7 @@ public struct SettingsReading: Sendable {
         errors = sources.flatMap(\.errors)
         tolerated = sources.flatMap(\.tolerated)
         for setting in Setting.all { apply(sources.compactMap { $0.entries[setting.name] }, to: setting) }
+        if let file, let place = places["data-key"] { settings.hasDataKeyInFile = place.hasPrefix(file) }
         settings.complete()
         guard errors.isEmpty else { return }
         do {
