@@ -66,3 +66,10 @@ def test_a_data_key_that_does_not_fit_the_log_fails_the_check_of_the_settings(ro
     assert result.returncode != 0 and "Error: data-key is not set" in result.stderr
     findings = finish(roost, "doctor", "--config", settings, code=1).stdout
     assert re.search("failed +settings +data-key is not set", findings)
+    node.kill()
+    node.command = ["env", f"ROOST_DATA_KEY={tmp_path / 'right'}", *node.command]
+    node.start()
+    node.wait_until_ready()
+    (tmp_path / "variables").touch()
+    finish(roost, "config", "check", settings)
+    assert finish(roost, "config", "check", settings, "--env-file", tmp_path / "variables", code=None).returncode != 0

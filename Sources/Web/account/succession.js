@@ -21,10 +21,10 @@ export async function isOfFormerHolder({ user, loggedInAtMs }, database, api) {
         // The restore may have lost this account. The release is then that of the holder before, repeated.
         if (loggedInAtMs && backupAtMs < loggedInAtMs && loggedInAtMs < restoredAtMs) return false;
         let firstAtMs = (loggedInAtMs ?? Infinity) + slackMs;
-        for await (const { author, atMs, message } of database.everyEntry()) {
+        for await (const { author, atMs, message, type } of database.everyEntry()) {
             // The nodes date what others write, so that excuses a slow clock.
             if (atMs >= releasedAtMs && message && author !== user) return false;
-            firstAtMs = Math.min(firstAtMs, atMs);
+            if (type !== "event") firstAtMs = Math.min(firstAtMs, atMs);
         }
         return firstAtMs < releasedAtMs;
     } catch (error) {

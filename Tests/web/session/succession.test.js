@@ -33,6 +33,7 @@ test("succession: only a message from somebody else excuses a slow clock", async
 test("succession: shortly after the login, a release ends only a history with an earlier message", async () => {
     const soon = { releasedAtMs: atMs + 5000 };
     same([await judge({}, soon, []), await judge({}, soon, [old])], [false, true]);
+    same(await judge({}, soon, [{ atMs, type: "event" }]), false);
 });
 
 test("succession: without a noted login, the first message counts", async () => {

@@ -14,8 +14,16 @@ public struct NodePorts: Codable, Equatable, Sendable {
     public var listen: String
     /// The address that clients use, `host:port`.
     public var clients: String
-    /// True if the node has its data key from its file of settings. A check of that file cannot see a flag.
-    public var hasDataKeyInSettings: Bool?
+    /// Where the node has its data key from; `nil` for a flag, which no check of the settings can see.
+    public var dataKeyFrom: KeySource?
+
+    /// What has named a key.
+    public enum KeySource: String, Codable, Sendable {
+        /// The file of settings.
+        case settings
+        /// The environment.
+        case variable
+    }
 
     /// Creates the ports.
     public init(name: String, admin: String, listen: String, clients: String) {

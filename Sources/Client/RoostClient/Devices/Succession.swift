@@ -48,7 +48,7 @@ struct Succession: Decodable {
         guard loggedInAtMs ?? 0 < releasedAtMs else { return false }
         let isClearlyOlder: Bool = loggedInAtMs.map { $0 + Succession.slackMs < releasedAtMs } ?? false
         let query: String = """
-            SELECT 1 WHERE (?3 OR EXISTS (SELECT 1 FROM message WHERE time < ?1))
+            SELECT 1 WHERE (?3 OR EXISTS (SELECT 1 FROM message WHERE time < ?1 AND coalesce(hash, status) NOT NULL))
             AND NOT EXISTS (SELECT 1 FROM message WHERE time >= ?1 AND hash IS NOT NULL AND author <> ?2)
             """
         return try !history.rows(query, [releasedAtMs, user, isClearlyOlder]).isEmpty

@@ -20,6 +20,8 @@ struct HostFiles {
     }
 
     var isStandard: Bool { settings == HostFiles.standardSettings }
+    /// The service's file of variables, if it has one.
+    var variables: String? { isStandard && exists(HostFiles.standardVariables) ? HostFiles.standardVariables : nil }
     /// Whether systemd runs what these files configure.
     var isManaged: Bool { isStandard && exists("/run/systemd/system") }
     var clusterKey: String { "\(folder)/cluster.key" }

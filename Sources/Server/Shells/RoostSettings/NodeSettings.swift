@@ -83,8 +83,8 @@ public struct NodeSettings: Equatable, Sendable {
     public internal(set) var mistakes: [String] = []
     /// The text of each setting that a flag, a variable or the file gives, by its name. It may contain secrets.
     public internal(set) var given: [String: String] = [:]
-    /// Whether the file of settings has named the data key.
-    public internal(set) var hasDataKeyInFile: Bool = false
+    /// What has named the data key, unless it was a flag.
+    public internal(set) var dataKeyFrom: NodePorts.KeySource?
     private var givenURL: String?
 
     /// The default settings.

@@ -154,7 +154,7 @@ package final class AdminPort: Sendable {
     package func publish(_ settings: NodeSettings, in directory: DataDirectory, _ logger: Logger) {
         var ports = NodePorts(
             name: settings.name, admin: address, listen: settings.listen, clients: settings.clientAdvertise)
-        if settings.hasDataKeyInFile { ports.hasDataKeyInSettings = true }
+        ports.dataKeyFrom = settings.dataKeyFrom
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         do {

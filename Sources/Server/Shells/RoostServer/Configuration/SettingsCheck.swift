@@ -40,18 +40,19 @@ public struct SettingsCheck: Sendable {
         let missingKey: [String] = refusal.map { ["data-key is not set, and no start works without it: \($0)"] } ?? []
         lacksDataKey = refusal != nil
         let obstacles: [String] = settings.map(SettingsCheck.obstacles) ?? []
-        let isMistake: Bool = lacksDataKey && file != nil && settings.map(SettingsCheck.hadDataKeyInFile) == true
+        let source: NodePorts.KeySource? = lacksDataKey ? settings.flatMap(SettingsCheck.lastKeySource) : nil
+        let isMistake: Bool = source == .settings && file != nil || source == .variable && environmentFile != nil
         mistakes = reading.errors + reading.tolerated + obstacles + (isMistake ? missingKey : [])
         warnings = reading.warnings + (isMistake ? [] : missingKey)
     }
 
-    /// At the node's last start. Otherwise it may get the key as a flag.
-    private static func hadDataKeyInFile(_ settings: NodeSettings) -> Bool {
+    /// That of the node's last start. A key is only missing if this check has read its source.
+    private static func lastKeySource(_ settings: NodeSettings) -> NodePorts.KeySource? {
         do {
             let file: Data = try Data(contentsOf: URL(filePath: "\(settings.dataDirectory)/\(NodePorts.fileName)"))
-            return try JSONDecoder().decode(NodePorts.self, from: file).hasDataKeyInSettings == true
+            return try JSONDecoder().decode(NodePorts.self, from: file).dataKeyFrom
         } catch {
-            return false
+            return nil
         }
     }
 

@@ -24,7 +24,9 @@ public struct SettingsReading: Sendable {
         errors = sources.flatMap(\.errors)
         tolerated = sources.flatMap(\.tolerated)
         for setting in Setting.all { apply(sources.compactMap { $0.entries[setting.name] }, to: setting) }
-        if let file, let place = places["data-key"] { settings.hasDataKeyInFile = place.hasPrefix(file) }
+        if let first = given.firstIndex(where: { $0?.entries["data-key"] != nil }), first > 0 {
+            settings.dataKeyFrom = first == given.count - 1 ? .settings : .variable
+        }
         settings.complete()
         guard errors.isEmpty else { return }
         do {
