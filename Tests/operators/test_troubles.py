@@ -3,8 +3,10 @@
 import itertools
 import re
 
+from harness.nodes import register
 from harness.operating import finish
 from harness.waiting import wait_for
+from media.stored import upload
 
 
 def test_send_names_a_full_disk(roost, start_cluster, tmp_path, monkeypatch):
@@ -73,3 +75,21 @@ def test_a_data_key_that_does_not_fit_the_log_fails_the_check_of_the_settings(ro
     (tmp_path / "variables").touch()
     finish(roost, "config", "check", settings)
     assert finish(roost, "config", "check", settings, "--env-file", tmp_path / "variables", code=None).returncode != 0
+
+
+def test_the_check_of_the_settings_misses_files_that_were_not_moved(roost, start_cluster, tmp_path):
+    [node] = start_cluster(1, slots=8).nodes
+    upload(node, register(node, "ada"))
+    node.kill()
+    data, settings = node.folder / "data", tmp_path / "roost.yaml"
+
+    def check(lines):
+        settings.write_text(f"data: {data}\n{lines}")
+        result = finish(roost, "config", "check", settings, code=None)
+        return result.returncode != 0, "files are not in" in result.stderr
+
+    elsewhere = f"media-data: {tmp_path / 'disk'}"
+    assert (check(""), check(elsewhere)) == ((False, False), (True, True))
+    (data / "media").rename(tmp_path / "disk")
+    assert (check(""), check(elsewhere)) == ((False, True), (False, False))
+    assert "more than its disk has" in finish(roost, "config", "check", "--free-bytes-min", "900T", settings).stderr

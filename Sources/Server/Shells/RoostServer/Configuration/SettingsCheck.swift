@@ -42,8 +42,10 @@ public struct SettingsCheck: Sendable {
         let obstacles: [String] = settings.map(SettingsCheck.obstacles) ?? []
         let source: NodePorts.KeySource? = lacksDataKey ? settings.flatMap(SettingsCheck.lastKeySource) : nil
         let isMistake: Bool = source == .settings && file != nil || source == .variable && environmentFile != nil
-        mistakes = reading.errors + reading.tolerated + obstacles + (isMistake ? missingKey : [])
-        warnings = reading.warnings + (isMistake ? [] : missingKey)
+        var losses: [(text: String, isMistake: Bool)] = missingKey.map { ($0, isMistake) }
+        if let media = settings.flatMap(MissingMedia.init) { losses.append((media.text, media.isMistake)) }
+        mistakes = reading.errors + reading.tolerated + obstacles + losses.filter(\.isMistake).map(\.text)
+        warnings = reading.warnings + losses.filter { !$0.isMistake }.map(\.text)
     }
 
     /// That of the node's last start. A key is only missing if this check has read its source.

@@ -79,6 +79,9 @@ public struct SettingsReading: Sendable {
         if (2..<10_000).contains(settings.freeBytesMin) {
             warnings.append("--free-bytes-min \(settings.freeBytesMin) means bytes: add a unit, as in 10G or 5%")
         }
+        if let disk = PlannedDirectory(settings.dataDirectory).diskBytes, Double(settings.freeBytesMin) >= disk {
+            warnings.append("--free-bytes-min is more than its disk has, so the node refuses all messages")
+        }
         if settings.cachedAccounts == 0 {
             warnings.append("--cached-accounts 0 means no cache, which is slow: use it only for tests")
         }
