@@ -92,4 +92,10 @@ def test_the_check_of_the_settings_misses_files_that_were_not_moved(roost, start
     assert (check(""), check(elsewhere)) == ((False, False), (True, True))
     (data / "media").rename(tmp_path / "disk")
     assert (check(""), check(elsewhere)) == ((False, True), (False, False))
+    (data / "media").symlink_to(tmp_path / "disk")
+    assert check("") == (False, False)
+    for file in (tmp_path / "disk").glob("??/*"):
+        if not file.suffix:
+            file.unlink()
+    assert check("") == (False, True)
     assert "more than its disk has" in finish(roost, "config", "check", "--free-bytes-min", "900T", settings).stderr

@@ -45,7 +45,8 @@ struct ConfigCommand: ParsableCommand {
             let isService = path == nil || path == HostFiles.standardSettings
             let check = SettingsCheck(
                 flags: flags.values, file: path,
-                environmentFile: envFile ?? (isService ? present(HostFiles.standardVariables) : nil))
+                environmentFile: envFile ?? (isService ? present(HostFiles.standardVariables) : nil),
+                unit: path.map { NodeService.unitVariables(HostFiles(settings: $0)) } ?? [:])
             if json {
                 try printJSON(Report(settings: check.rows, mistakes: check.mistakes, warnings: check.warnings))
             } else {

@@ -32,7 +32,7 @@ struct DoctorCommand: AsyncParsableCommand {
         guard files.exists(files.settings) else {
             return [Finding(.failed, "settings", "\(files.settings) does not exist. Run roost setup, or add --config.")]
         }
-        let check = SettingsCheck(flags: [:], file: files.settings, environmentFile: files.variables)
+        let check = NodeService.check(files)
         var findings: [Finding] = check.mistakes.map { Finding(.failed, "settings", $0) }
         findings += check.warnings.map { Finding(.warning, "settings", $0) }
         if findings.isEmpty { findings.append(Finding(.ok, "settings", "\(files.settings) and its keys can be used")) }

@@ -105,7 +105,21 @@ struct NodeService {
         if let row = rows.first(where: { $0.name == "media-data" && $0.source.contains(variables) }) {
             return row.value
         }
-        return property("Environment").firstMatch(of: #/\bROOST_MEDIA_DATA=([^\s"]+)/#).map { String($0.1) }
+        return NodeService.unitVariables(files)["ROOST_MEDIA_DATA"]
+    }
+
+    /// The settings as the service gets them.
+    static func check(_ files: HostFiles) -> SettingsCheck {
+        SettingsCheck(flags: [:], file: files.settings, environmentFile: files.variables, unit: unitVariables(files))
+    }
+
+    /// Those of the unit's variables that say where data is, or what opens it.
+    static func unitVariables(_ files: HostFiles) -> [String: String] {
+        guard files.isManaged else { return [:] }
+        let text: String = NodeService(files: files, data: "").property("Environment")
+        return text.matches(of: #/\b(ROOST_MEDIA_DATA|ROOST_DATA_KEY)=([^\s"]+)/#).reduce(into: [:]) {
+            $0[String($1.1)] = String($1.2)
+        }
     }
 
     private func systemctl(_ verb: String) throws {

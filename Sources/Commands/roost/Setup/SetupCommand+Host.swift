@@ -70,8 +70,7 @@ extension SetupCommand {
             print("Wrote \(files.settings) and the keys. Keep a copy of \(files.folder) in a safe place.")
         }
         if calls { try installRelay(settings, service) }
-        let mistakes: [String] =
-            SettingsCheck(flags: [:], file: files.settings, environmentFile: files.variables).mistakes
+        let mistakes: [String] = NodeService.check(files).mistakes
         guard mistakes.isEmpty else { throw Refused(mistakes.joined(separator: "\n")) }
         try await service.start(within: .seconds(wait))
     }

@@ -9,18 +9,30 @@ struct MissingMedia {
 
     init?(_ settings: NodeSettings) {
         let (data, path): (String, String) = (settings.dataDirectory, settings.media.path(in: settings.dataDirectory))
-        guard settings.media.bucket.store.isEmpty, Self.hasFiles("\(data)/media-records"), !Self.hasFiles(path) else {
-            return nil
-        }
-        isMistake = Self.hasFiles("\(data)/media")
+        // A start writes the records into an empty folder. But with S3, they may be all that is there.
+        let needsBytes: Bool = settings.media.bucket.store.isEmpty
+        guard Self.hasFiles("\(data)/media-records", needsBytes: false), !Self.hasFiles(path, needsBytes: needsBytes)
+        else { return nil }
+        isMistake = Self.hasFiles("\(data)/media", needsBytes: needsBytes)
         let advice: String =
-            isMistake ? "Stop the node, and move them there from \(data)/media" : "Check media-data, and mount its disk"
+            isMistake
+            ? "Stop the node, and move them there from \(data)/media"
+            : "Unless a flag says otherwise, check media-data and media-store, and mount the disk"
         text = "the node's files are not in \(path), so a start would report them as missing. \(advice)"
     }
 
     /// Files lie in folders with two hexadecimal digits.
-    private static func hasFiles(_ path: String) -> Bool {
-        guard let entries = FileManager.default.enumerator(atPath: path) else { return false }
-        return entries.contains { ($0 as? String)?.prefixMatch(of: #/[0-9a-f]{2}/./#) != nil }
+    private static func hasFiles(_ path: String, needsBytes: Bool) -> Bool {
+        names(in: path).filter { $0.count == 2 }.contains { folder in
+            names(in: "\(path)/\(folder)").contains { !needsBytes || !$0.contains(".") }
+        }
+    }
+
+    private static func names(in path: String) -> [String] {
+        do {
+            return try FileManager.default.contentsOfDirectory(atPath: path + "/")
+        } catch {
+            return []
+        }
     }
 }

@@ -27,8 +27,8 @@ public struct SettingsCheck: Sendable {
     public let lacksDataKey: Bool
 
     /// Reads the settings as a node does.
-    public init(flags: [String: String], file: String?, environmentFile: String? = nil) {
-        let reading = SettingsReading(flags: flags, file: file, environmentFile: environmentFile)
+    public init(flags: [String: String], file: String?, environmentFile: String? = nil, unit: [String: String] = [:]) {
+        let reading = SettingsReading(flags: flags, file: file, environmentFile: environmentFile, unit: unit)
         let settings = reading.errors.isEmpty ? reading.settings : nil
         self.settings = settings
         rows = Setting.all.compactMap { setting in

@@ -15,10 +15,12 @@ public struct SettingsReading: Sendable {
     package private(set) var places: [String: String] = [:]
 
     /// Reads the sources. Flags come first, then the file of variables, the environment, and the file of settings.
-    public init(flags: [String: String], file: String?, environmentFile: String? = nil) {
+    /// `unit` adds the variables of a service to the environment.
+    public init(flags: [String: String], file: String?, environmentFile: String? = nil, unit: [String: String] = [:]) {
+        let environment: [String: String] = ProcessInfo.processInfo.environment.merging(unit) { $1 }
         let given: [SettingsSource?] = [
             SettingsSource(flags: flags), environmentFile.map(SettingsSource.environmentFile),
-            SettingsSource(environment: ProcessInfo.processInfo.environment), file.map(SettingsSource.file),
+            SettingsSource(environment: environment), file.map(SettingsSource.file),
         ]
         let sources = given.compactMap { $0 }
         errors = sources.flatMap(\.errors)
@@ -79,7 +81,7 @@ public struct SettingsReading: Sendable {
         if (2..<10_000).contains(settings.freeBytesMin) {
             warnings.append("--free-bytes-min \(settings.freeBytesMin) means bytes: add a unit, as in 10G or 5%")
         }
-        if let disk = PlannedDirectory(settings.dataDirectory).diskBytes, Double(settings.freeBytesMin) >= disk {
+        if let disk = PlannedDirectory(settings.dataDirectory).diskBytes, Double(settings.freeBytesMin) > disk {
             warnings.append("--free-bytes-min is more than its disk has, so the node refuses all messages")
         }
         if settings.cachedAccounts == 0 {
