@@ -10,7 +10,7 @@ from harness.operating import finish
 from harness.people import Chat
 from harness.waiting import wait_for
 from operators.test_identities import leave, ready
-from terminal.test_failures import LOGIN, Device, give_out_again, operate
+from terminal.test_failures import LOGIN, Device, give_out_again, operate, restart
 
 WARNING = "the name sam has a new holder"
 KEPT = 75
@@ -210,3 +210,15 @@ def test_the_next_holder_keeps_her_history_if_a_restore_makes_the_operator_repea
     give_out_again(node, "sam")
     nodes.register(node, "sam")
     assert "my own words" in log_in_again(holder)
+
+
+def test_a_first_message_that_was_written_before_the_release_waits(node, stack, tmp_path):
+    bob, _ = (Device(name, node, tmp_path, stack) for name in ("bob", "sam"))
+    node.kill()
+    bob.roost("send", "sam", "payslip", "--timeout", 1, code=KEPT)
+    restart(node)
+    give_out_again(node, "sam")
+    Device("sam", node, tmp_path / "next", stack)
+    _, output = bob.start("listen")
+    wait_for("the warning", lambda: WARNING in output())
+    assert bob.sql("SELECT status FROM message WHERE CAST(text AS TEXT) = 'payslip'") == [(0,)]

@@ -10,7 +10,8 @@ extension RoostClient {
     private static let (batchMessagesMax, batchFilesMax) = (1000, 64)
 
     /// Queues a batch. `copies` are its files, synced. After ``Failure/outboxFull``, try again later.
-    package func submit(_ batch: Batch, named name: String, copies: [URL]) throws(Failure) {
+    /// It is meant for whoever had the recipient's name `age` seconds ago.
+    package func submit(_ batch: Batch, named name: String, copies: [URL], age: TimeInterval) throws(Failure) {
         let address = try RoostClient.address(batch.recipient)
         let target = try conversation(address.text)
         do throws(Failure) {
@@ -25,6 +26,8 @@ extension RoostClient {
                         uploads.count(where: { $0.to == target.id }) < Self.batchFilesMax
                     else { throw Failure.outboxFull }
                 }
+                let writtenAt: Int64 = try step.history.nodeTime - Int64(max(age, 0) * 1000)
+                if let user = address.user { machine?.meet(user, at: WallTime(clamping: UInt64(max(writtenAt, 1)))) }
                 var reply: Message.ID?
                 switch batch.link {
                 case .reaction(let id): return try BatchReaction(step.history).write(batch, to: id, named: name)

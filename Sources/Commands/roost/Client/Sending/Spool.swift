@@ -71,13 +71,13 @@ struct Spool: Sendable {
     func tidy() throws {
         for name in try allNames() where name.hasPrefix(".") {
             // A new entry has no lock for a moment.
-            guard age(of: self[name].url) > 60 else { continue }
+            guard Spool.age(of: self[name].url) > 60 else { continue }
             if self[name].sender != .waiting { try self[name].remove() }
         }
     }
 
     /// The seconds since a change; 0 if the entry cannot be read, as when another process is moving it away.
-    private func age(of url: URL) -> TimeInterval {
+    static func age(of url: URL) -> TimeInterval {
         do {
             return try -Date(modificationOf: url.path).timeIntervalSinceNow
         } catch {

@@ -22,7 +22,7 @@ struct SpoolEntry: Sendable {
 
     var name: String { url.lastPathComponent }
     var exists: Bool { FileManager.default.fileExists(atPath: url.path) }
-    private var batchFile: URL { url.appending(path: "batch") }
+    var batchFile: URL { url.appending(path: "batch") }
     private var personFile: URL { url.appending(path: "person") }
     /// Whether the recipient was written with `@`.
     var isForPerson: Bool { FileManager.default.fileExists(atPath: personFile.path) }
