@@ -2,6 +2,7 @@
 
 import itertools
 import re
+import shutil
 
 from harness.nodes import register
 from harness.operating import finish
@@ -94,8 +95,9 @@ def test_the_check_of_the_settings_misses_files_that_were_not_moved(roost, start
     assert (check(""), check(elsewhere)) == ((False, True), (False, False))
     (data / "media").symlink_to(tmp_path / "disk")
     assert check("") == (False, False)
-    for file in (tmp_path / "disk").glob("??/*"):
-        if not file.suffix:
-            file.unlink()
-    assert check("") == (False, True)
+    # A start writes the records into an empty folder. Deleted files leave only theirs too.
+    shutil.copytree(tmp_path / "disk", tmp_path / "records", ignore=shutil.ignore_patterns("?" * 64))
+    assert check(f"media-data: {tmp_path / 'records'}") == (True, True)
+    (data / "media").unlink()
+    assert check(f"media-data: {tmp_path / 'records'}") == (False, False)
     assert "more than its disk has" in finish(roost, "config", "check", "--free-bytes-min", "900T", settings).stderr

@@ -212,13 +212,23 @@ def test_the_next_holder_keeps_her_history_if_a_restore_makes_the_operator_repea
     assert "my own words" in log_in_again(holder)
 
 
-def test_a_first_message_that_was_written_before_the_release_waits(node, stack, tmp_path):
+@pytest.mark.parametrize("way", ["spool", "file", "stored note"])
+def test_a_first_message_that_was_written_before_the_release_waits(node, stack, tmp_path, way):
     bob, _ = (Device(name, node, tmp_path, stack) for name in ("bob", "sam"))
     node.kill()
-    bob.roost("send", "sam", "payslip", "--timeout", 1, code=KEPT)
+    if way == "spool":
+        bob.roost("send", "sam", "payslip", "--timeout", 1, code=KEPT)
+    elif way == "file":
+        finish(build.ROOST, "chat", "bob", input=f"/to sam\n/send-original {__file__}\n/quit\n", env=bob.environment)
     restart(node)
     give_out_again(node, "sam")
     Device("sam", node, tmp_path / "next", stack)
+    if way == "stored note":
+        name, value = json.loads(SAMPLE.with_name("meant-holder").read_text())["setting"]
+        bob.sql("INSERT INTO setting VALUES (?, ?)", name, value.encode())
+        node.kill()
+        bob.roost("send", "sam", "payslip", "--timeout", 1, code=KEPT)
+        restart(node)
     _, output = bob.start("listen")
     wait_for("the warning", lambda: WARNING in output())
-    assert bob.sql("SELECT status FROM message WHERE CAST(text AS TEXT) = 'payslip'") == [(0,)]
+    wait_for("the held message", lambda: bob.sql("SELECT status FROM message WHERE status NOT NULL") == [(0,)])

@@ -29,6 +29,7 @@ import { extrasOf } from "../encryption/content.js";
  * @property {import("./calls.js").CallLine} [call]
  * @property {string} [note]
  * @property {string} [mark] An app's database stores only one draft with this mark.
+ * @property {number} [writtenAtMs] If it has waited for an upload: since when, by this computer's clock.
  * @property {Blob} [source] The file itself, to upload it again when it has expired.
  */
 

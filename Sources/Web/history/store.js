@@ -13,7 +13,8 @@ import { writersAfter } from "./writers.js";
  * Work for the tab with the keys: to send a message, to forget its copies of messages, to report messages as opened, to
  * upload a file again, to tell of one that a reader has missed, or to load the history.
  *
- * @typedef {{ to: string, content: Message["content"] } | { forget: string[], release?: Uint8Array } |
+ * @typedef {{ to: string, content: Message["content"], writtenAtMs?: number } |
+ *     { forget: string[], release?: Uint8Array } |
  *     { file: Uint8Array, from: string, isUnasked?: true } | { missed: Uint8Array, from: string, forget: string[] } |
  *     { history: import("./body.js").NamedFile } | { chat: string, opened: string[] }} Task
  */

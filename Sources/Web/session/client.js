@@ -107,7 +107,7 @@ export async function openClient(options) {
          * @param {import("../history/body.js").Draft} draft
          */
         async send(draft) {
-            const { to, body, source } = draft;
+            const { to, body, source, writtenAtMs } = draft;
             const content = contentOf(draft);
             if (body.text.length > contentBytesMax || writeContent(content).length > contentBytesMax) {
                 throw new Refusal("BODY_TOO_LARGE", "the message is too long: send it as a file");
@@ -117,7 +117,7 @@ export async function openClient(options) {
                 throw new Refusal("NOT_AN_ADMIN", "only admins can write in this group");
             }
             if (body.file && source) await (await import("../files/copies.js")).keepSource(database, body.file, source);
-            await database.addTask({ to, content }, draft);
+            await database.addTask({ to, content, ...(writtenAtMs && { writtenAtMs }) }, draft);
             tabs.send({ tasks: true, hurry: true });
         },
         /** @param {string} to The nodes keep a file by the lifetime of its message, which the backlog may change. */

@@ -146,8 +146,11 @@ export async function lead({ account, database, api, node, share, term, socket }
                 transfer(async () => (await load("./file-tasks.js")).runFileTask(means, key, task));
                 continue;
             }
-            if ("to" in task) compose(state, task.to, task.content, await database.times(task.to, task.content.about));
-            else if ("forget" in task) forget(state, task.forget);
+            if ("to" in task) {
+                const times = await database.times(task.to, task.content.about);
+                if (task.writtenAtMs) times[0] = Math.min(times[0] || Infinity, task.writtenAtMs + state.self.clockMs);
+                compose(state, task.to, task.content, times);
+            } else if ("forget" in task) forget(state, task.forget);
             else for (const id of task.opened) addToReport(state, task.chat, states.opened, id);
             state.updates.push({ type: "done", key });
         }

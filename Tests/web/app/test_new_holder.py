@@ -96,3 +96,19 @@ def test_the_next_holder_gets_none_of_the_chats_in_the_leavers_browser(world):
     tab.click("dialog button", "Delete")
     tab.until("document.querySelector('.app')?.home.client.trust.standing === 'listed'")
     assert tab.page.evaluate("(name) => document.querySelector('.app').home.client.entries(name, 99)", mira.name) == []
+
+
+def test_a_first_file_that_was_chosen_before_the_release_waits(world):
+    mira, former = world.person("mira"), world.person("sam")
+    mira.open_chat(former.name)
+    mira.context.route("**/v1/media**", lambda route: route.abort())
+    mira.attach({"name": "payslip.txt", "mimeType": "text/plain", "buffer": b"4,000"})
+    mira.say("")
+    mira.see_no(".tray li")
+    former.page.goto("about:blank")
+    for verb in "delete", "release":
+        operate(world, "user", verb, former.name, "--yes")
+    holder = world.visit(former.name).sign_up()
+    mira.context.unroute("**/v1/media**")
+    mira.page.reload()
+    mira.until(f"document.querySelector('.app')?.home.client.trust.held.get('{holder.name}') === 'newHolder'")

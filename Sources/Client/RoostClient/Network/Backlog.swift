@@ -61,7 +61,14 @@ public struct Backlog: Sendable {
             session.keys[user].chain.identity == nil || (session.releaseTime(of: name) ?? 0) > 0
         else { return nil }
         let sql: String = "SELECT min(time) FROM message WHERE conversation = ?"
-        return try history.numbers(sql, [name.text]).first.map { WallTime(clamping: $0) }
+        let noted: Int64? = try history.value(Int64.self, named: "meant \(name.text)")
+        return try (history.numbers(sql, [name.text]) + [noted].compactMap { $0 }).min().map { WallTime(clamping: $0) }
+    }
+
+    /// Notes that something was written to a name at that time, although its message enters the history only later.
+    static func noteWriting(to name: String, at time: Int64, in history: History) throws {
+        guard !name.hasPrefix("~"), try time < history.value(Int64.self, named: "meant \(name)") ?? .max else { return }
+        try history.setValue(time, named: "meant \(name)")
     }
 
     private mutating func follow(_ connection: RoostClient.Connection, hasNews: Bool, now: Instant) {

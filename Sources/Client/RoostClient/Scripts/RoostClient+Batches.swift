@@ -27,7 +27,7 @@ extension RoostClient {
                     else { throw Failure.outboxFull }
                 }
                 let writtenAt: Int64 = try step.history.nodeTime - Int64(max(age, 0) * 1000)
-                if let user = address.user { machine?.meet(user, at: WallTime(clamping: UInt64(max(writtenAt, 1)))) }
+                try Backlog.noteWriting(to: target.id, at: max(writtenAt, 1), in: step.history)
                 var reply: Message.ID?
                 switch batch.link {
                 case .reaction(let id): return try BatchReaction(step.history).write(batch, to: id, named: name)

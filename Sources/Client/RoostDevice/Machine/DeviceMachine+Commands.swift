@@ -23,11 +23,6 @@ extension DeviceMachine {
         return draft.id
     }
 
-    /// The person means whoever had a name at that time. It is saved with the next step.
-    public mutating func meet(_ user: UserName, at time: WallTime) {
-        encryption.meet(user, at: time)
-    }
-
     /// Writes a control message to one other device of the account. It is dropped if that has no keys.
     public mutating func tell(_ device: DeviceID, _ content: Content, now: Time) throws(Refused) {
         advance(to: now)

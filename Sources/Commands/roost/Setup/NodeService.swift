@@ -117,8 +117,10 @@ struct NodeService {
     static func unitVariables(_ files: HostFiles) -> [String: String] {
         guard files.isManaged else { return [:] }
         let text: String = NodeService(files: files, data: "").property("Environment")
-        return text.matches(of: #/\b(ROOST_MEDIA_DATA|ROOST_DATA_KEY)=([^\s"]+)/#).reduce(into: [:]) {
-            $0[String($1.1)] = String($1.2)
+        // systemd puts an assignment with a space into quotation marks.
+        return text.matches(of: #/"([^"]*)"|(\S+)/#).reduce(into: [:]) { variables, word in
+            let match = (word.1 ?? word.2)?.wholeMatch(of: #/(ROOST_MEDIA_DATA|ROOST_DATA_KEY)=(.+)/#)
+            if let match { variables[String(match.1)] = String(match.2) }
         }
     }
 

@@ -155,7 +155,8 @@ export class Uploads {
             if (last) await this.#forget(last);
             const { chat: to, about, album } = upload;
             attempt.isNamed = true;
-            await this.#home.send({ to, body: { text: "", file }, about, album, source: fileOf(upload.file) });
+            const [source, writtenAtMs] = [fileOf(upload.file), Number(upload.key.split(" ")[1])];
+            await this.#home.send({ to, body: { text: "", file }, about, album, source, writtenAtMs });
             last = upload;
         }
         if (!last) return;

@@ -9,15 +9,16 @@ struct MissingMedia {
 
     init?(_ settings: NodeSettings) {
         let (data, path): (String, String) = (settings.dataDirectory, settings.media.path(in: settings.dataDirectory))
-        // A start writes the records into an empty folder. But with S3, they may be all that is there.
-        let needsBytes: Bool = settings.media.bucket.store.isEmpty
-        guard Self.hasFiles("\(data)/media-records", needsBytes: false), !Self.hasFiles(path, needsBytes: needsBytes)
-        else { return nil }
-        isMistake = Self.hasFiles("\(data)/media", needsBytes: needsBytes)
+        // Records without bytes are those of deleted files, of files in S3, or a start has written them again.
+        let hasRecords: Bool = Self.hasFiles(path, needsBytes: false)
+        let wantsBytes: Bool = hasRecords && settings.media.bucket.store.isEmpty
+        isMistake =
+            Self.hasFiles("\(data)/media", needsBytes: wantsBytes) && !Self.hasFiles(path, needsBytes: wantsBytes)
+        guard Self.hasFiles("\(data)/media-records", needsBytes: false), isMistake || !hasRecords else { return nil }
         let advice: String =
             isMistake
             ? "Stop the node, and move them there from \(data)/media"
-            : "Unless a flag says otherwise, check media-data and media-store, and mount the disk"
+            : "Unless a flag says otherwise, check media-data, and mount the disk"
         text = "the node's files are not in \(path), so a start would report them as missing. \(advice)"
     }
 

@@ -28,6 +28,9 @@ public struct SettingsCheck: Sendable {
 
     /// Reads the settings as a node does.
     public init(flags: [String: String], file: String?, environmentFile: String? = nil, unit: [String: String] = [:]) {
+        var unit: [String: String] = unit
+        // A unit's key may be a credential, which only the running service can open.
+        let hasKeyInUnit: Bool = unit.removeValue(forKey: "ROOST_DATA_KEY") != nil
         let reading = SettingsReading(flags: flags, file: file, environmentFile: environmentFile, unit: unit)
         let settings = reading.errors.isEmpty ? reading.settings : nil
         self.settings = settings
@@ -36,7 +39,9 @@ public struct SettingsCheck: Sendable {
                 Row(name: setting.name, value: setting.show($0), source: reading.places[setting.name] ?? "default")
             }
         }
-        let refusal: String? = settings.flatMap { $0.dataKey.isEmpty ? SettingsCheck.refusal(ofDataKey: $0) : nil }
+        let refusal: String? = settings.flatMap {
+            $0.dataKey.isEmpty && !hasKeyInUnit ? SettingsCheck.refusal(ofDataKey: $0) : nil
+        }
         let missingKey: [String] = refusal.map { ["data-key is not set, and no start works without it: \($0)"] } ?? []
         lacksDataKey = refusal != nil
         let obstacles: [String] = settings.map(SettingsCheck.obstacles) ?? []

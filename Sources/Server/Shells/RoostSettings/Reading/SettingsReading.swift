@@ -17,7 +17,7 @@ public struct SettingsReading: Sendable {
     /// Reads the sources. Flags come first, then the file of variables, the environment, and the file of settings.
     /// `unit` adds the variables of a service to the environment.
     public init(flags: [String: String], file: String?, environmentFile: String? = nil, unit: [String: String] = [:]) {
-        let environment: [String: String] = ProcessInfo.processInfo.environment.merging(unit) { $1 }
+        let environment: [String: String] = ProcessInfo.processInfo.environment.merging(unit) { own, _ in own }
         let given: [SettingsSource?] = [
             SettingsSource(flags: flags), environmentFile.map(SettingsSource.environmentFile),
             SettingsSource(environment: environment), file.map(SettingsSource.file),
