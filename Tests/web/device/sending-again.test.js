@@ -388,6 +388,9 @@ scenario("two ticks: a copy goes only if the reader's fresh keys show that there
     await rest(alice);
     const entries = alice.device.state.copies.all.map(({ id, to, message }) =>
         ({ author: alice.name, tick: ticks.delivered, type: "text", id, chat: to, message }));
+    // Bob tells only those of a new device to whom he has written.
+    await tell(bob, alice.name, "hi", alice);
+    await rest(alice, bob);
     const known = await alice.device.state.contact(bob.name);
     await link(bob);
     await until("alice has heard of it", () => alice.device.state.readers(bob.name).length === 2);
