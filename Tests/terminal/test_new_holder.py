@@ -226,9 +226,13 @@ def test_a_first_message_that_was_written_before_the_release_waits(node, stack, 
     if way == "stored note":
         name, value = json.loads(SAMPLE.with_name("meant-holder").read_text())["setting"]
         bob.sql("INSERT INTO setting VALUES (?, ?)", name, value.encode())
+        bob.roost("send", "bob", "a note for which nothing waits is dropped")
+        assert not bob.sql("SELECT 1 FROM setting WHERE name = ?", name)
         node.kill()
-        bob.roost("send", "sam", "payslip", "--timeout", 1, code=KEPT)
+        bob.sql("INSERT INTO setting VALUES (?, ?)", name, value.encode())
+        finish(build.ROOST, "chat", "bob", input="/to sam\npayslip\n/quit\n", env=bob.environment)
         restart(node)
     _, output = bob.start("listen")
     wait_for("the warning", lambda: WARNING in output())
-    wait_for("the held message", lambda: bob.sql("SELECT status FROM message WHERE status NOT NULL") == [(0,)])
+    query = "SELECT status FROM message WHERE conversation = 'sam' AND status NOT NULL"
+    wait_for("the held message", lambda: bob.sql(query) == [(0,)])

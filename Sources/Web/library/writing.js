@@ -38,12 +38,13 @@ export async function write(session, content, { to, replyingTo, key, name }) {
     const chat = await database.chat(to);
     // The rule may have ended while this device was away. Without a node, the known one counts.
     if (isBarred(chat?.writers, database.user)) await session.learnWriters(to).catch(() => {});
+    const writtenAtMs = content instanceof Blob ? Date.now() : undefined;
     const lifetimeS = content instanceof Blob ? await client.uploadLifetimeS(to) : chat?.lifetimeS;
     /** @type {Draft["body"]} */
     const body = typeof content === "string" ? { text: content }
         : { text: "", file: { ...await uploadFile(api, content, { lifetimeS }), name, mediaType: content.type } };
     // A message may be deleted while a bot answers it. The answer then goes without the reference.
-    const draft = { to, body, mark, lifetimeS, about: answered?.message };
+    const draft = { to, body, mark, lifetimeS, about: answered?.message, writtenAtMs };
     await client.send(draft).catch((error) => {
         if (error.code !== "NOT_AN_ADMIN") throw error;
         // Others set this rule, so it is no error of the call: a bot would end with it at each start.

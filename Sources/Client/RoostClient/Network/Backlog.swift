@@ -1,4 +1,5 @@
 import GRDB
+import RoostConnection
 import RoostCore
 import RoostDevice
 import RoostEncryption
@@ -44,7 +45,10 @@ public struct Backlog: Sendable {
         let wasOver: Bool = client.network.backlog.isOver
         client.network.backlog.follow(client.connection, hasNews: !history.effects.events.isEmpty, now: now.instant)
         let isOver: Bool = client.network.backlog.isOver
-        if isOver, !wasOver { try WaitingLifetimes(history).renew() }
+        if isOver, !wasOver {
+            try WaitingLifetimes(history).renew()
+            try forgetWritings(in: history)
+        }
         try history.handOver(
             releases: { client.machine?.encryption.releaseTime(of: $0) },
             to: { content, address in
@@ -69,6 +73,18 @@ public struct Backlog: Sendable {
     static func noteWriting(to name: String, at time: Int64, in history: History) throws {
         guard !name.hasPrefix("~"), try time < history.value(Int64.self, named: "meant \(name)") ?? .max else { return }
         try history.setValue(time, named: "meant \(name)")
+    }
+
+    /// Drops those notes for which nothing waits any more.
+    private static func forgetWritings(in history: History) throws {
+        let sql: String = """
+            SELECT substr(name, 7) AS person FROM setting WHERE name GLOB 'meant *'
+            AND NOT EXISTS (SELECT 1 FROM outbox WHERE conversation = person)
+            """
+        for name: String in try history.rows(sql, []).map({ $0[0] })
+        where try !history.fileExchange().outgoing.contains(where: { $0.to == name }) {
+            try history.setValue(nil, named: "meant \(name)")
+        }
     }
 
     private mutating func follow(_ connection: RoostClient.Connection, hasNews: Bool, now: Instant) {

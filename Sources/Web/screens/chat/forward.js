@@ -108,8 +108,9 @@ class Copies {
  * @returns {Promise<Draft>}
  */
 export async function draftOf(home, { text, file, source }, to, signal) {
+    const writtenAtMs = file && Date.now();
     source ??= file && await home.client.loadFile(file);
     const lifetimeS = source && await home.client.uploadLifetimeS(to);
     const copy = source && await uploadFile(home.api, source, { signal, lifetimeS });
-    return { to, body: { text, file: copy && { ...file, ...copy } }, source };
+    return { to, body: { text, file: copy && { ...file, ...copy } }, source, writtenAtMs };
 }

@@ -11,7 +11,7 @@ struct MissingMedia {
         let (data, path): (String, String) = (settings.dataDirectory, settings.media.path(in: settings.dataDirectory))
         // Records without bytes are those of deleted files, of files in S3, or a start has written them again.
         let hasRecords: Bool = Self.hasFiles(path, needsBytes: false)
-        let wantsBytes: Bool = hasRecords && settings.media.bucket.store.isEmpty
+        let wantsBytes: Bool = settings.media.bucket.store.isEmpty
         isMistake =
             Self.hasFiles("\(data)/media", needsBytes: wantsBytes) && !Self.hasFiles(path, needsBytes: wantsBytes)
         guard Self.hasFiles("\(data)/media-records", needsBytes: false), isMistake || !hasRecords else { return nil }

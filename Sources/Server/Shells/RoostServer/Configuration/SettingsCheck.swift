@@ -29,8 +29,9 @@ public struct SettingsCheck: Sendable {
     /// Reads the settings as a node does.
     public init(flags: [String: String], file: String?, environmentFile: String? = nil, unit: [String: String] = [:]) {
         var unit: [String: String] = unit
-        // A unit's key may be a credential, which only the running service can open.
-        let hasKeyInUnit: Bool = unit.removeValue(forKey: "ROOST_DATA_KEY") != nil
+        // Only the running service can open a credential.
+        let hasKeyInUnit: Bool = unit["ROOST_DATA_KEY"]?.hasPrefix("/run/credentials/") == true
+        if hasKeyInUnit { unit["ROOST_DATA_KEY"] = nil }
         let reading = SettingsReading(flags: flags, file: file, environmentFile: environmentFile, unit: unit)
         let settings = reading.errors.isEmpty ? reading.settings : nil
         self.settings = settings
