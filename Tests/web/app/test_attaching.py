@@ -235,6 +235,11 @@ def test_a_document_may_tell_a_place(world):
     mira.see(".file", "walk.gpx")
     mira.see_no(".composer .hint", hint)
     jonas.see(".file", "walk.gpx")
+    # The photo goes after the document, and the menu is that of the latest message.
+    jonas.see(".photo")
+    mira.attach({"name": "back.gpx", "mimeType": "", "buffer": b"<gpx />"})
+    mira.say("")
+    jonas.see(".file", "back.gpx")
     jonas.choose("Forward")
     jonas.see("dialog .hint", hint)
 
