@@ -78,7 +78,7 @@ def test_a_data_key_that_does_not_fit_the_log_fails_the_check_of_the_settings(ro
     assert finish(roost, "config", "check", settings, "--env-file", tmp_path / "variables", code=None).returncode != 0
 
 
-def test_the_check_of_the_settings_misses_files_that_were_not_moved(roost, start_cluster, tmp_path):
+def test_the_check_of_the_settings_names_files_that_were_not_moved(roost, start_cluster, tmp_path):
     [node] = start_cluster(1, slots=8).nodes
     upload(node, register(node, "ada"))
     node.kill()

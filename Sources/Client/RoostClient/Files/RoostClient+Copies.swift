@@ -31,7 +31,7 @@ extension RoostClient {
             throw error is TransferFailure ? Failure.transferFailed(reason: "\(error)") : Failure(error)
         }
         return try step { step in
-            try Backlog.noteWriting(to: target.id, at: try step.history.nodeTime, in: step.history)
+            try WritingTimes(step.history).note(try step.history.nodeTime, for: target.id)
             let file = try enqueue(
                 copy: staged, of: path, isCleaned: removingMetadata, as: purpose, to: target, batch: nil, in: step)
             return Transfer(file)

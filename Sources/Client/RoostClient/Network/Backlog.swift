@@ -1,5 +1,4 @@
 import GRDB
-import RoostConnection
 import RoostCore
 import RoostDevice
 import RoostEncryption
@@ -47,7 +46,7 @@ public struct Backlog: Sendable {
         let isOver: Bool = client.network.backlog.isOver
         if isOver, !wasOver {
             try WaitingLifetimes(history).renew()
-            try forgetWritings(in: history)
+            try WritingTimes(history).forgetFinished()
         }
         try history.handOver(
             releases: { client.machine?.encryption.releaseTime(of: $0) },
@@ -65,26 +64,8 @@ public struct Backlog: Sendable {
             session.keys[user].chain.identity == nil || (session.releaseTime(of: name) ?? 0) > 0
         else { return nil }
         let sql: String = "SELECT min(time) FROM message WHERE conversation = ?"
-        let noted: Int64? = try history.value(Int64.self, named: "meant \(name.text)")
-        return try (history.numbers(sql, [name.text]) + [noted].compactMap { $0 }).min().map { WallTime(clamping: $0) }
-    }
-
-    /// Notes that something was written to a name at that time, although its message enters the history only later.
-    static func noteWriting(to name: String, at time: Int64, in history: History) throws {
-        guard !name.hasPrefix("~"), try time < history.value(Int64.self, named: "meant \(name)") ?? .max else { return }
-        try history.setValue(time, named: "meant \(name)")
-    }
-
-    /// Drops those notes for which nothing waits any more.
-    private static func forgetWritings(in history: History) throws {
-        let sql: String = """
-            SELECT substr(name, 7) AS person FROM setting WHERE name GLOB 'meant *'
-            AND NOT EXISTS (SELECT 1 FROM outbox WHERE conversation = person)
-            """
-        for name: String in try history.rows(sql, []).map({ $0[0] })
-        where try !history.fileExchange().outgoing.contains(where: { $0.to == name }) {
-            try history.setValue(nil, named: "meant \(name)")
-        }
+        let times: [Int64?] = try [history.numbers(sql, [name.text]).first, WritingTimes(history).time(of: name.text)]
+        return times.compactMap { $0 }.min().map { WallTime(clamping: $0) }
     }
 
     private mutating func follow(_ connection: RoostClient.Connection, hasNews: Bool, now: Instant) {

@@ -27,7 +27,7 @@ extension RoostClient {
                     else { throw Failure.outboxFull }
                 }
                 let writtenAt: Int64 = try step.history.nodeTime - Int64(max(age, 0) * 1000)
-                try Backlog.noteWriting(to: target.id, at: max(writtenAt, 1), in: step.history)
+                try WritingTimes(step.history).note(max(writtenAt, 1), for: target.id)
                 var reply: Message.ID?
                 switch batch.link {
                 case .reaction(let id): return try BatchReaction(step.history).write(batch, to: id, named: name)

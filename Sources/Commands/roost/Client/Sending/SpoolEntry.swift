@@ -22,7 +22,9 @@ struct SpoolEntry: Sendable {
 
     var name: String { url.lastPathComponent }
     var exists: Bool { FileManager.default.fileExists(atPath: url.path) }
-    var batchFile: URL { url.appending(path: "batch") }
+    /// The seconds since it was written.
+    var age: TimeInterval { Spool.age(of: batchFile) }
+    private var batchFile: URL { url.appending(path: "batch") }
     private var personFile: URL { url.appending(path: "person") }
     /// Whether the recipient was written with `@`.
     var isForPerson: Bool { FileManager.default.fileExists(atPath: personFile.path) }

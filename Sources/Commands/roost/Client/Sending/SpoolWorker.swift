@@ -147,11 +147,10 @@ actor SpoolWorker {
             return false
         }
         if entry.delay == nil { try entry.setDelay(try await reasonForDelay(to: batch.recipient)) }
-        let age: TimeInterval = Spool.age(of: entry.batchFile)
         var addressed: Batch = batch
         if case .group(let id) = check { addressed.recipient = id }
         do {
-            try await client.submit(addressed, named: entry.name, copies: entry.copies(of: batch), age: age)
+            try await client.submit(addressed, named: entry.name, copies: entry.copies(of: batch), age: entry.age)
         } catch {
             switch error {
             case .invalid, .transferFailed: try entry.setEnd(.init(failure: error.description))
