@@ -11,7 +11,7 @@ import { announceDevices, takeFetchedGroup } from "./groups.js";
 import { forgetRemovedDevices, takeFetchedKeys } from "./keys.js";
 import { endSessions, pollLink, renewPrekey } from "./own-keys.js";
 import { openHeld, receive } from "./receiving.js";
-import { repair, sendToLeftOut } from "./repair.js";
+import { sendToLeftOut } from "./repair.js";
 import { reporting, reportUnopened } from "./reports.js";
 import { settleDoubts } from "./sender-keys.js";
 import { sealAgain, sealDrafts, sent } from "./sending.js";
@@ -20,14 +20,14 @@ import { trustOf } from "./trust.js";
 
 /** @typedef {import("../protocol/actions.js").Action} Action */
 
-/** @type {Omit<import("./state.js").Takers, "formerHolders">} */
+/** @type {Omit<import("./state.js").Takers, "load">} */
 const takers = {
     async keys(state, user, outcome) {
         const { answer, code } = outcome;
         state.link.deferred.delete(user);
         if (answer?.releasedAtMs > (state.people.get(user)?.releasedAtMs ?? 0)
             || state.unread.size > 0 || ((code || answer?.deleted) && state.held.size > 0)) {
-            const rules = await state.takers.formerHolders().catch(() => {});
+            const rules = await state.takers.load("../device/former-holders.js").catch(() => {});
             if (rules) return rules.takeAnswer(state, user, outcome);
             outcome = {};
         }
@@ -60,13 +60,14 @@ export class Device {
      * @param {import("../account/account.js").Account} account
      * @param {ReadonlyMap<string, any>} saved
      * @param {import("../encryption/randomness.js").Randomness} random
+     * @param {import("./state.js").Takers["load"]} load
      */
-    static async open({ user, device, token }, saved, random, formerHolders = () => import("./former-holders.js")) {
+    static async open({ user, device, token }, saved, random, load = (path) => import(path)) {
         // Keys and numbers of an earlier device in this browser must never be used.
         const isOther = saved.has("own") && saved.get("own")?.device !== BigInt(device);
         const records = isOther ? new Map() : saved;
         const own = records.get("own") ?? (await createDevice(user, BigInt(device), random));
-        const state = new State(own, records, random, { ...takers, formerHolders });
+        const state = new State(own, records, random, { ...takers, load });
         if (isOther) for (const key of saved.keys()) state.records.set(key, null);
         if (!records.has("own")) state.records.set("own", own);
         const fraction = () => random.bytes(6).reduce((sum, byte) => (sum + byte) / 256, 0);
@@ -112,7 +113,7 @@ export class Device {
         if (nowMs >= (link.drainedAtMs ?? Infinity) + day) this.#forgetOld();
         continueChecks(state);
         pollLink(state);
-        repair(state);
+        if (state.unread.size > 0) (await state.takers.load("../device/asking.js").catch(() => {}))?.askAuthors(state);
         sendToLeftOut(state);
         await settleDoubts(state);
         await renewPrekey(state);

@@ -136,7 +136,13 @@ export async function takeEvent(state, { to: name, body, place }) {
         return setList(state, { ...group.members, trusted: [user, by], agreed: event.event === "joined" });
     }
     if (version <= group.members.version) return undefined;
-    if (event.event === "dissolved" || change.removed?.includes(user)) return leave(state, name);
+    const isOut = event.event === "dissolved" || change.removed?.includes(user);
+    // The answer to an earlier question can no longer come through the group.
+    for (const { id, incoming, tries } of state.unread.all) {
+        const isCut = incoming.to === name && (isOut || change.removed?.includes(incoming.place.author));
+        if (isCut && tries > 0) state.unread.change(id, { tries: 0, nextTryMs: state.nowMs });
+    }
+    if (isOut) return leave(state, name);
     if (version > group.members.version + 1) return undefined;
     const { members, strangers } = await changeMembers(group.members, { ...change, version, signer, invitedAt });
     const added = change.added?.filter((one) => !group.members.members.includes(one));

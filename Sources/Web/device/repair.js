@@ -2,14 +2,14 @@ import { slotsMax } from "../encryption/body.js";
 import { fromBase64, toBase64 } from "../encryption/bytes.js";
 import { contentBytesMax, openContent, readContent } from "../encryption/content.js";
 import { states } from "../encryption/report.js";
-import { copyLifetimeMs, incomplete, takeLeftOut } from "./copies.js";
+import { incomplete, takeLeftOut } from "./copies.js";
 import { write } from "./drafts.js";
 import { isFresh, needKeys } from "./fetching.js";
 import { report } from "./reports.js";
 import { shareKey } from "./sender-keys.js";
-import { groupOf, hour, inParts, isGroup, minute, queueOf, second } from "./state.js";
+import { groupOf, inParts, isGroup, minute, queueOf, second } from "./state.js";
 
-// Messages that cannot be read: the reader asks for them, and the sender answers from its copies.
+// Messages that cannot be read: the reader keeps them, and the sender answers its question from copies.
 
 /** @typedef {import("./state.js").State} State */
 /** @typedef {import("./state.js").Unread} Unread */
@@ -17,14 +17,13 @@ import { groupOf, hour, inParts, isGroup, minute, queueOf, second } from "./stat
 const unreadMax = 5000;
 /** Nobody can use up the whole limit. A sender key that comes late holds up at most this many. */
 const unreadOfAuthorMax = 1000;
-const triesMax = 5;
-const idsMax = 200;
+export const idsMax = 200;
 /** After this many messages to members who were left out, further copies wait for the next step. */
 const dueMax = 16;
 /** In Base64, a longer message would exceed the limit of a body. */
 const resentBytesMax = contentBytesMax * 0.75 - 200;
 /** The sender may be resending already. */
-const firstTryAfterMs = 10 * second;
+export const firstTryAfterMs = 10 * second;
 
 /** @param {State} state @param {import("./state.js").Incoming} incoming @param {string} message */
 export function keepUnread(state, incoming, message) {
@@ -65,49 +64,11 @@ export function showInstead(state, incoming, type, message) {
     if (type === "lost" && message) report(state, incoming, states.lost, message);
 }
 
-/** @param {Unread} unread */
-const writerOf = ({ incoming }) => `${queueOf(incoming)} ${incoming.device}`;
-
-/**
- * Asks the authors of unread messages to send them again, each device at most once an hour.
- *
- * @param {State} state
- */
-export function repair(state) {
-    const { nowMs, unread } = state;
-    if (nowMs < (state.link.drainedAtMs ?? Infinity) + firstTryAfterMs) return;
-    if (state.self.recovered && !state.self.prekeys[0]?.uploadedAtMs) return;
-    const asked = new Set(unread.all.filter(({ tries, nextTryMs }) => tries > 0 && nowMs < nextTryMs).map(writerOf));
-    // After a recovery no other device has these messages, so the last question stays open while a copy exists.
-    const isAwaited = (/** @type {Unread} */ { tries, incoming: { place } }) =>
-        state.self.recovered && tries >= triesMax && Math.abs(nowMs - place.atMs) < copyLifetimeMs;
-    // A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
-    const canAsk = (/** @type {string} */ author) => !state.people.get(author)?.newIdentity
-        && !state.people.get(author)?.offered
-        && !state.people.get(author)?.hasGoneBack && (state.contacts.get(author) || !state.link.fetching.has(author));
-    const open = unread.all.filter((waiting) => !isAwaited(waiting))
-        .filter(({ incoming: { place }, nextTryMs }) => canAsk(place.author) || nowMs - nextTryMs >= copyLifetimeMs);
-    for (const first of open) {
-        if (nowMs < first.nextTryMs || asked.has(writerOf(first))) continue;
-        asked.add(writerOf(first));
-        const ids = [];
-        for (const waiting of open.filter((other) => writerOf(other) === writerOf(first)).slice(0, idsMax)) {
-            if (waiting.tries >= triesMax) giveUp(state, waiting);
-            else {
-                unread.change(waiting.id, { tries: waiting.tries + 1, nextTryMs: nowMs + hour });
-                ids.push(fromBase64(waiting.message));
-            }
-        }
-        const { place: { author }, device } = first.incoming;
-        // If the device was removed, another one of the account may have the messages.
-        const isRemoved = state.contacts.get(author)?.chain.removed.has(device);
-        const only = isRemoved ? state.readers(author) : [{ user: author, device }];
-        if (ids.length > 0) write(state, queueOf(first.incoming), { type: "resend", ids }, { only, renew: true });
-    }
-}
+/** @param {State} state @param {string} to @returns {boolean} */
+export const isStranger = (state, to) => !isGroup(to) && to !== state.user && !state.people.get(to)?.isAccepted;
 
 /** @param {State} state @param {Unread} unread */
-function giveUp(state, { id, incoming, message }) {
+export function giveUp(state, { id, incoming, message }) {
     state.unread.delete(id);
     showInstead(state, incoming, "lost", message);
 }
@@ -148,8 +109,6 @@ export function takeResent(state, author, { id, to, content: json }) {
  * @param {Uint8Array[]} ids
  */
 export function resend(state, reader, to, ids) {
-    // A stranger was sent nothing, and must not learn when this device is connected.
-    if (!isGroup(to) && to !== state.user && !state.people.get(to)?.isAccepted) return;
     if (state.drafts.all.filter((draft) => draft.to === to && draft.only).length > idsMax) return;
     const asker = `resend ${to} ${reader.device}`;
     const asked = (state.mayRepeat(asker, 10 * minute) ? 0 : state.link.resent.get(asker) ?? 0) + (ids.length || 1);
@@ -159,8 +118,11 @@ export function resend(state, reader, to, ids) {
         .flatMap((one) => (one.posted && !one.only && one.turn !== "again" ? { ...one, ...one.posted } : []));
     const copies = [...state.copies.all, ...unsent];
     for (const message of new Set(ids.map(toBase64))) {
-        const copy = copies.find((one) => one.message === message && one.readers.includes(reader.user));
-        write(state, to, resentOf(message, copy), { only: [reader] });
+        // Somebody whom this device saw leave a group gets nothing more.
+        const copy = copies.find((one) => one.message === message && one.readers.includes(reader.user)
+            && (!isGroup(one.to) || state.groups.get(one.to)?.members.members.includes(reader.user)));
+        // An answer would accept a stranger, and show that this device is connected.
+        if (copy || !isStranger(state, to)) write(state, to, resentOf(message, copy), { only: [reader] });
     }
     shareKey(state, to, [reader]);
 }

@@ -164,7 +164,7 @@ export const inParts = (items, size) =>
  * @typedef {object} Takers
  * @property {(state: State, user: string, outcome: Outcome) => Promise<void>} keys
  * @property {(state: State, name: string, asked: number | undefined, outcome: Outcome) => Promise<void>} group
- * @property {() => Promise<typeof import("./former-holders.js")>} formerHolders The first screen does not load them.
+ * @property {typeof import("../session/late.js").load} load Gets the rules that the first screen does not load.
  */
 
 /** What holds for one connection. */
@@ -172,6 +172,8 @@ export class Link {
     isOnline = false;
     /** Whether the node divides messages, and answers requests for many accounts' keys. */
     hasLargeGroups = false;
+    /** Whether everybody may write to this account. @type {boolean | undefined} */
+    isOpen;
     /** When the server was last restored, as its `welcome` says; 0 for never. */
     restoredAtMs = 0;
     /** Changes with each restore or loss of any region; 0 for none. */

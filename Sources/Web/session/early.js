@@ -1,3 +1,4 @@
+import * as asking from "../device/asking.js";
 import * as formerHolders from "../device/former-holders.js";
 import * as preview from "../device/preview.js";
 import * as recovery from "../device/recovery.js";
@@ -15,7 +16,7 @@ import * as restores from "./restores.js";
 
 provide({
     "./claims.js": claims, "./file-tasks.js": fileTasks, "./group-repair.js": groupRepair,
-    "../device/former-holders.js": formerHolders, "../device/preview.js": preview,
+    "../device/asking.js": asking, "../device/former-holders.js": formerHolders, "../device/preview.js": preview,
     "./linking.js": linking, "./new-members.js": newMembers, "./restores.js": restores,
     "../device/recovery.js": recovery, "../encryption/safety-number.js": safetyNumber, "../files/requests.js": files,
 });

@@ -8,6 +8,7 @@
  *     "./linking.js": typeof import("./linking.js"),
  *     "./new-members.js": typeof import("./new-members.js"),
  *     "./restores.js": typeof import("./restores.js"),
+ *     "../device/asking.js": typeof import("../device/asking.js"),
  *     "../device/former-holders.js": typeof import("../device/former-holders.js"),
  *     "../device/preview.js": typeof import("../device/preview.js"),
  *     "../device/recovery.js": typeof import("../device/recovery.js"),

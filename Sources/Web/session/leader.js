@@ -52,7 +52,7 @@ export async function lead({ account, database, api, node, share, term, socket }
     }), () => device.session.holdsReceipts);
     await database.claim(term.id);
     const records = await loadRecords(database, term.id, () => share({ type: "keysLost" }));
-    const device = await Device.open(account, records, systemRandomness, () => load("../device/former-holders.js"));
+    const device = await Device.open(account, records, systemRandomness, load);
     /** @type {typeof import("./restores.js") | void} */
     let restores;
     /** @type {Promise<any> | undefined} */

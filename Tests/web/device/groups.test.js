@@ -178,3 +178,60 @@ scenario("a member who was left out gets the message without asking, and a remov
     await bob.start();
     await until("bob reads it", () => bob.texts.includes("first"));
 });
+
+/** Bob has no keys yet when alice writes. @param {(alice: Person, group: string, bob: Person) => Promise<unknown>} end */
+async function writeEarly(end) {
+    const [[alice, carol], bob] = [await signUp("alice", "carol"), await enter("users", unique("bob"))];
+    const group = await create(alice, bob, carol);
+    await alice.api.put(`groups/${group}/admins/${carol.name}`);
+    await tell(alice, group, "early", carol);
+    await end(alice, group, bob);
+    await bob.start();
+    await until("it waits", () => bob.isReady && bob.got("waiting").length && bob.device.state.link.drainedAtMs);
+    return { alice, bob };
+}
+
+/** @param {Person} alice @param {string} group */
+const dissolve = (alice, group) => alice.api.post(`groups/${group}/dissolve`);
+/** @param {Person} from @param {Person} to */
+const hasWritten = (from, to) => from.sends.some((send) => send.to === to.name);
+
+for (const [cause, end] of /** @type {[string, typeof dissolve][]} */ ([
+    ["the group is dissolved", dissolve],
+    ["its author has left", (alice, group) => alice.api.delete(`groups/${group}/members/${alice.name}`)],
+])) {
+    scenario(`a member without keys gets a message although ${cause}`, async () => {
+        const { bob } = await writeEarly(end);
+        await until("it is repaired", () => bob.skip(11_000).then(() => bob.texts.includes("early")));
+    });
+}
+
+scenario("a member without keys asks again when the group ends before the answer", async () => {
+    let group = "";
+    const { alice, bob } = await writeEarly((admin, name) => admin.close().then(() => (group = name)));
+    await until("bob has asked", () => bob.skip(11_000).then(() => bob.device.state.unread.all[0].tries));
+    await rest(bob);
+    await dissolve(alice, group);
+    await alice.start();
+    await until("it is repaired", () => bob.texts.includes("early"));
+});
+
+scenario("a removed member without keys gets no answer", async () => {
+    const { alice, bob } = await writeEarly((admin, group, { name }) => admin.commands.removeMember(group, name));
+    await until("alice is asked", () => bob.skip(11_000).then(() => alice.got("resend").length));
+    await rest(alice);
+    holds(!hasWritten(alice, bob), "alice is silent");
+});
+
+scenario("no question accepts a former member who would have to ask", async () => {
+    const { alice, bob } = await writeEarly(async (admin, group, { api }) => {
+        await api.patch("me", { privacy: { firstMessages: "contacts" } });
+        await dissolve(admin, group);
+    });
+    await until("a try has passed", () => bob.skip(11_000).then(() => bob.device.state.unread.all[0].tries));
+    await rest(bob);
+    holds(!hasWritten(bob, alice), "bob has not written");
+    await tell(bob, alice.name, "what did you write?", alice);
+    await bob.skip(3_600_000);
+    await until("it is repaired", () => bob.texts.includes("early"));
+});

@@ -8,7 +8,9 @@ import { downloadFile } from "../../../Sources/Web/files/download.js";
 import { uploadFile } from "../../../Sources/Web/files/upload.js";
 import { password } from "../person.js";
 import { holds, same } from "../suite.js";
-import { damage, forgeOnce, logIn, node, rest, roost, scenario, signUp, unique, until } from "./world.js";
+import {
+    damage, enter as create, forgeOnce, logIn, node, rest, roost, scenario, signUp, unique, until,
+} from "./world.js";
 
 /**
  * Runs `roost chat` on a new device.
@@ -124,5 +126,24 @@ scenario("Swift: a browser links the chat, and signs for its groups", async () =
         await prints("> invited");
         enter(`/to ${group}\nto all`);
         for (const person of [web, bob, carol]) await reads(person, "to all");
+    });
+});
+
+scenario("Swift: members without keys get the messages of a group that is dissolved before their first start", async () => {
+    const [web, swift] = [await create("users", unique("web")), await create("users", unique("swift"))];
+    const [[admin], name] = [await signUp("admin"), unique("author")];
+    await withChat([name, "--register"], async ({ enter, prints }) => {
+        await until("it has keys", () => admin.api.get(`users/${name}/keys`).catch(() => false));
+        const { group } = await admin.commands.createGroup("hens", [name, web.name, swift.name]);
+        admin.say(group, "from a browser");
+        await prints("> from a browser");
+        enter(`/to ${group}\nfrom a terminal`);
+        await reads(admin, "from a terminal");
+        await admin.api.post(`groups/${group}/dissolve`);
+        await web.start();
+        await withChat([swift.name], async (late) => {
+            for (const text of ["from a browser", "from a terminal"]) await late.prints(`> ${text}`);
+        });
+        await until("the browser has both", () => web.skip(11_000).then(() => web.texts.length === 2));
     });
 });

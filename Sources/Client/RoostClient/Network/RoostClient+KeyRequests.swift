@@ -59,6 +59,7 @@ extension RoostClient {
         case .fetchGroup(let group):
             return .members(try await request(.GET, "/v1/groups/\(group)", as: MembersAnswer.self))
         case .fetchGroups: return .groups(try await groups().compactMap { Address($0.id) })
+        case .fetchPrivacy: return .privacy(isOpen: try await account().privacy.firstMessages == .everyone)
         case .fetchLink:
             let link = try await request(.GET, "/v1/me/link", as: Fields.self)
             guard let device = link.device.flatMap({ DeviceID($0) }), let keys = link.keys, let tag = link.request

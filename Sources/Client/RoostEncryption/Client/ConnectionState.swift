@@ -70,6 +70,7 @@ struct ConnectionState: Equatable, Sendable {
     /// When to ask for the account's groups.
     var groupsAt: WallTime = 0
     var groups = GroupLookups()
+    var openness: Openness = Openness()
     /// Whether the backlog was opened in an earlier step, so that the history has applied its deletions.
     var isSettled: Bool = false
 

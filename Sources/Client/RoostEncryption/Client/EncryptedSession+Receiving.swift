@@ -149,10 +149,11 @@ extension EncryptedSession {
     ) {
         guard let waiting = unread.first(where: { $0.message == id && $0.incoming.place.from == user }) else { return }
         let incoming = waiting.incoming
-        guard incoming.place.to.ifGroup == group else { return }
+        guard group == nil || incoming.place.to == group else { return }
         if let json, incoming.place.sentAt >= people[user]?.holder.releasedAt ?? 0 {
             // Only the server has said to whom another own device wrote. It could move an erasure to another person.
-            guard user != self.user || group != nil || to == incoming.place.to else { return count(.tampered) }
+            let mustName: Bool = group == nil && (user == self.user || incoming.place.to.isGroup)
+            guard !mustName || to == incoming.place.to else { return count(.tampered) }
             do throws(Refused) {
                 let content = try Content(json, lifetimeSeconds: incoming.lifetimeSeconds)
                 // A message that was sent again cannot send others again.

@@ -4,17 +4,20 @@ extension EncryptedSession {
     /// Asks the authors of unread messages to send them again, each device at most once an hour.
     mutating func repair(now: WallTime, random: inout some Randomness) {
         var due: [RepairPeer: [MessageID]] = [:]
-        let asked = Set(unread.filter { $0.tries > 0 && now < $0.nextTryAt ?? 0 }.map(\.incoming.repairPeer))
+        let pending: [UnreadMessage] = unread.filter { $0.tries > 0 && now < $0.nextTryAt ?? 0 }
+        let asked: Set<RepairPeer> = Set(pending.map { RepairPeer(authorOf: $0.incoming, keys) })
         for index in unread.indices {
             guard let message = unread[index].message, let at = unread[index].nextTryAt, now >= at else { continue }
             if unread[index].awaitsAuthor(now: now), keys.ownChain.wasRecovered(keys.own.device) { continue }
             guard canAsk(unread[index].incoming.place.from) || now.since(at) >= SentCopy.lifetime else { continue }
-            let writer = unread[index].incoming.repairPeer
-            guard !asked.contains(writer), due[writer, default: []].count < Content.listMax else { continue }
+            let writer = RepairPeer(authorOf: unread[index].incoming, keys)
+            guard !asked.contains(writer), due[writer, default: []].count < Content.listMax,
+                let mayWrite = mayWrite(to: writer, about: unread[index].incoming.place, now: now)
+            else { continue }
             unread[index].tries += 1
             unread[index].nextTryAt = now + UnreadMessage.pause
             changes.insert(.unread(unread[index].id))
-            if unread[index].tries <= UnreadMessage.triesMax { due[writer, default: []].append(message) }
+            if mayWrite, unread[index].tries <= UnreadMessage.triesMax { due[writer, default: []].append(message) }
         }
         for given in unread where given.tries > UnreadMessage.triesMax {
             dropUnread(given.id)
@@ -34,10 +37,28 @@ extension EncryptedSession {
         }
     }
 
+    /// The answer to an earlier question can no longer come through a group that its reader or author has left.
+    mutating func askAnew(in group: Address, without removed: [UserName], now: WallTime) {
+        for (index, waiting) in unread.enumerated() where waiting.tries > 0 && waiting.incoming.place.to == group {
+            guard removed.contains(user) || removed.contains(waiting.incoming.place.from) else { continue }
+            (unread[index].tries, unread[index].nextTryAt) = (0, now)
+            changes.insert(.unread(waiting.id))
+        }
+    }
+
     /// A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
     private func canAsk(_ author: UserName) -> Bool {
         let lacksChain: Bool = keys[author].chain.entries.isEmpty && isFetching(author)
         return people[author]?.isUndecided != true && !lacksChain
+    }
+
+    /// A question outside a group must not let its author in, or a name's next holder. `nil` until that is known.
+    private mutating func mayWrite(to author: RepairPeer, about place: Incoming.Place, now: WallTime) -> Bool? {
+        guard author.group != place.to.ifGroup, place.from != user else { return true }
+        guard place.sentAt >= people[place.from]?.holder.releasedAt ?? 0 else { return false }
+        if hasAccepted(place.from) { return true }
+        if link.openness.renew(now: now) { ask(.fetchPrivacy) }
+        return link.openness.isOpen
     }
 
     private mutating func write(_ content: Content, to peer: RepairPeer, only: [DeviceID], renews: Bool = false) {
@@ -88,17 +109,18 @@ extension EncryptedSession {
 
     /// Sends messages again to a device that could not read them, if it was meant to.
     mutating func resend(_ ids: [MessageID], to reader: Reader, in group: Address?, now: WallTime) {
-        // A stranger has got nothing from this device. An answer would accept it, and show that the device is online.
-        guard group != nil || reader.user == user || people[reader.user]?.isAccepted == true else { return }
+        let isStranger: Bool = group == nil && reader.user != user && !hasAccepted(reader.user)
         let peer = RepairPeer(reader: reader, group: group)
         let ids = ids.prefix(link.resent[peer, default: Budget(limit: Content.listMax)].take(ids.count, now: now))
         guard !ids.isEmpty else { return }
         for (index, id) in ids.enumerated() where !ids[..<index].contains(id) {
-            let copy = copies.all.first { $0.message == id && peer.wasAddressed($0.readers, in: $0.to) }
+            let copy = copies.all.first { $0.message == id && peer.wasAddressed($0.readers, in: $0.to, keys) }
             let draft = drafts.first {
-                $0.posted?.message == id && peer.wasAddressed($0.posted?.readers ?? [], in: $0.to)
+                $0.posted?.message == id && peer.wasAddressed($0.posted?.readers ?? [], in: $0.to, keys)
             }
             let content = copy?.content ?? draft?.content
+            // An answer would accept a stranger, and show that this device is online.
+            if isStranger, content == nil { continue }
             write(.resent(id, ifItFits: content, to: copy?.to ?? draft?.to), to: peer, only: [reader.device])
         }
         if let group { resendSenderKey(of: group, to: reader) }

@@ -21,6 +21,8 @@ extension EncryptedSession {
         case fetchGroups
         /// `GET /v1/groups/{group}`. The answer is ``Answer/members(_:)``.
         case fetchGroup(Address)
+        /// `GET /v1/me`. The answer is ``Answer/privacy(isOpen:)``.
+        case fetchPrivacy
     }
 
     /// The outcome of a ``Request``.
@@ -35,6 +37,8 @@ extension EncryptedSession {
         case groups([Address])
         /// The members of a group.
         case members(MembersAnswer)
+        /// Whether everybody may write to this account without asking.
+        case privacy(isOpen: Bool)
         /// A status from 400 to 499, with the error's code and text.
         case refused(code: String, text: String)
         /// Anything else: no answer, an unreadable one, or a status from 500 on.
@@ -76,6 +80,7 @@ extension EncryptedSession {
         case .requestLink, .fetchLink: linkAnswered(answer, now: now)
         case .fetchGroups: groupsAnswered(answer, now: now)
         case .fetchGroup(let group): listAnswered(of: group, answer, now: now)
+        case .fetchPrivacy: link.openness.take(answer)
         case .beginIdentity, .answerLink: break
         }
     }

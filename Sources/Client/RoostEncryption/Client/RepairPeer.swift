@@ -1,6 +1,7 @@
 import RoostCore
 
-/// The other device of a repair, and the way to it. Messages of a group are repaired through that group.
+/// The other device of a repair, and the way to it. Messages of a group are repaired through that group while both
+/// people are in it.
 struct RepairPeer: Hashable, Comparable, Sendable {
     let reader: Reader
     let group: Address?
@@ -10,14 +11,39 @@ struct RepairPeer: Hashable, Comparable, Sendable {
     }
 
     /// Whether the device may have a message again that went to these readers. It may have been linked after the
-    /// message was encrypted, so its account counts.
-    func wasAddressed(_ readers: [Reader], in conversation: Address) -> Bool {
-        conversation.ifGroup == group && readers.contains(.anyDevice(of: reader.user))
+    /// message was encrypted, so its account counts. Somebody whom this device saw leave a group gets nothing more.
+    func wasAddressed(_ readers: [Reader], in conversation: Address, _ keys: KeyStore) -> Bool {
+        guard readers.contains(.anyDevice(of: reader.user)) else { return false }
+        guard group == nil, conversation.isGroup else { return conversation.ifGroup == group }
+        return reader.user == keys.own.user || keys[conversation]?.members.members.contains(reader.user) == true
     }
 }
 
-extension Incoming {
-    var repairPeer: RepairPeer { RepairPeer(reader: writer, group: place.to.ifGroup) }
+extension RepairPeer {
+    init(authorOf incoming: Incoming, _ keys: KeyStore) {
+        let sharesGroup: Bool = keys.members(of: incoming.place.to)?.members.contains(incoming.place.from) == true
+        self.init(reader: incoming.writer, group: sharesGroup ? incoming.place.to : nil)
+    }
+}
+
+/// Whether everybody may write to this account. Only then may a repair write to a stranger, because that accepts them.
+struct Openness: Equatable, Sendable {
+    private static let lifetime: TimeSpan = .seconds(60)
+
+    /// `nil` until the nodes have answered.
+    private(set) var isOpen: Bool?
+    private var askedAt: WallTime?
+
+    /// Forgets an old answer. Returns whether to ask the nodes.
+    mutating func renew(now: WallTime) -> Bool {
+        if let askedAt, askedAt <= now, now.since(askedAt) < Openness.lifetime { return false }
+        (isOpen, askedAt) = (nil, now)
+        return true
+    }
+
+    mutating func take(_ answer: EncryptedSession.Answer) {
+        if case .privacy(let isOpen) = answer { self.isOpen = isOpen }
+    }
 }
 
 extension Address {

@@ -80,6 +80,8 @@ static const struct roost_web_file files[] = {
 #include "file.h"
 #define FILE_PATH "../../../Web/dashboard/units.js"
 #include "file.h"
+#define FILE_PATH "../../../Web/device/asking.js"
+#include "file.h"
 #define FILE_PATH "../../../Web/device/blocks.js"
 #include "file.h"
 #define FILE_PATH "../../../Web/device/copies.js"

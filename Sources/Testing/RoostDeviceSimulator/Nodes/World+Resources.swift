@@ -49,6 +49,7 @@ extension World {
         case .fetchLink:
             guard let link = try keys(of: user).link else { throw .refused("NO_LINK") }
             return .link(device: link.device, keys: link.keys, request: link.request, answer: link.answer)
+        case .fetchPrivacy: return .privacy(isOpen: true)
         case .fetchGroups: return .groups(try group(of: user) == nil ? [] : [World.group])
         case .fetchGroup:
             guard let group = try group(of: user) else { throw .refused("UNKNOWN_GROUP") }

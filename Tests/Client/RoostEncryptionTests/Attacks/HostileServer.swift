@@ -199,6 +199,7 @@ final class HostileServer {
         case .requestLink(let keys, let tag): link = (device.id, keys, tag, nil)
         case .answerLink(_, let tag): link.answer = tag
         case .fetchLink: return .link(device: link.device, keys: link.keys, request: link.request, answer: link.answer)
+        case .fetchPrivacy: return .privacy(isOpen: true)
         case .fetchGroups: return .groups(isMember ? [address] : [])
         case .fetchGroup: return isMember ? .members(members) : .refused(code: "UNKNOWN_GROUP", text: "")
         default: break

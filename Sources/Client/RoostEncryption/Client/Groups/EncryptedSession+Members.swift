@@ -73,6 +73,7 @@ extension EncryptedSession {
             tell(.membersUnconfirmed(news.group))
         }
         if change.removed.contains(user) { keys[news.group]?.ownKey = nil }
+        askAnew(in: news.group, without: change.removed, now: now)
         if !strangers.isEmpty { tell(.strangers(news.group, strangers)) }
         let added = change.added.filter { !strangers.contains($0) && known?.members.contains($0) == false }
         guard !added.isEmpty else { return true }
