@@ -1,7 +1,7 @@
 import { fromBase64 } from "../encryption/bytes.js";
 import { copyLifetimeMs } from "./copies.js";
 import { write } from "./drafts.js";
-import { firstTryAfterMs, giveUp, idsMax, isStranger } from "./repair.js";
+import { firstTryAfterMs, giveUp, idsMax } from "./repair.js";
 import { groupOf, hour, minute, queueOf } from "./state.js";
 
 // When a reader asks for the messages that it cannot read, and on which way.
@@ -38,8 +38,9 @@ export function askAuthors(state) {
         if (nowMs < first.nextTryMs || asked.has(writerOf(first))) continue;
         asked.add(writerOf(first));
         const { to, place: { author }, device } = first.incoming;
-        const way = groupOf(state, to)?.members.members.includes(author) ? to : author;
-        const mayAsk = way === queueOf(first.incoming) || mayWrite(state, first.incoming.place);
+        const isDirect = first.asksDirectly && !groupOf(state, to)?.members.members.includes(author);
+        const way = isDirect ? author : queueOf(first.incoming);
+        const mayAsk = !isDirect || mayWrite(state, first.incoming.place);
         if (mayAsk === undefined) continue;
         const ids = [];
         for (const waiting of open.filter((other) => writerOf(other) === writerOf(first)).slice(0, idsMax)) {
@@ -65,8 +66,10 @@ export function askAuthors(state) {
  */
 function mayWrite(state, { author, atMs }) {
     const { link } = state;
-    if (atMs < (state.people.get(author)?.releasedAtMs ?? 0)) return false;
-    if (!isStranger(state, author)) return true;
+    const { isAccepted, talkedAtMs = 0, releasedAtMs = 0 } = state.people.get(author) ?? {};
+    if (author === state.user) return true;
+    if (atMs < releasedAtMs) return false;
+    if (isAccepted && talkedAtMs >= releasedAtMs) return true;
     if (state.mayRepeat("me", minute)) {
         link.isOpen = undefined;
         state.request("GET", "me", undefined, ({ answer }) => {

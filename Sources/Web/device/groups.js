@@ -116,6 +116,7 @@ export async function takeEvent(state, { to: name, body, place }) {
     const { user } = state;
     const { version, by, invitedAt } = event;
     state.show(place, { type: "event", event: shown });
+    redirectRepairs(state, name, event);
     const change = changeOf(event);
     const signer = signed && { ...signed, chain: await state.chain(by) };
     const group = groupOf(state, name);
@@ -136,13 +137,7 @@ export async function takeEvent(state, { to: name, body, place }) {
         return setList(state, { ...group.members, trusted: [user, by], agreed: event.event === "joined" });
     }
     if (version <= group.members.version) return undefined;
-    const isOut = event.event === "dissolved" || change.removed?.includes(user);
-    // The answer to an earlier question can no longer come through the group.
-    for (const { id, incoming, tries } of state.unread.all) {
-        const isCut = incoming.to === name && (isOut || change.removed?.includes(incoming.place.author));
-        if (isCut && tries > 0) state.unread.change(id, { tries: 0, nextTryMs: state.nowMs });
-    }
-    if (isOut) return leave(state, name);
+    if (event.event === "dissolved" || change.removed?.includes(user)) return leave(state, name);
     if (version > group.members.version + 1) return undefined;
     const { members, strangers } = await changeMembers(group.members, { ...change, version, signer, invitedAt });
     const added = change.added?.filter((one) => !group.members.members.includes(one));
@@ -158,6 +153,24 @@ export async function takeEvent(state, { to: name, body, place }) {
     // The view in this message confirms the list to the new member.
     else if (invitedAt && by === user) write(state, name, { type: "answer" });
     return setList(state, members);
+}
+
+/**
+ * Lets the messages that wait be repaired outside a group that is dissolved, or that their author has left.
+ *
+ * @param {State} state
+ * @param {string} name
+ * @param {{ event: string, by: string }} event
+ * @returns {void}
+ */
+function redirectRepairs({ groups, unread, nowMs }, name, { event, by }) {
+    const members = groups.get(name)?.members.members ?? [];
+    for (const { id, incoming: { to, place: { author } }, tries, asksDirectly } of unread.all) {
+        const ends = event === "dissolved" && (members.length === 0 || members.includes(author));
+        if (to !== name || asksDirectly || !(ends || (event === "left" && by === author))) continue;
+        // The answer to an earlier question can no longer come.
+        unread.change(id, { asksDirectly: true, tries: 0, ...(tries > 0 && { nextTryMs: nowMs }) });
+    }
 }
 
 /**

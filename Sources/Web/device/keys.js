@@ -60,6 +60,9 @@ async function lackKeys(state, user, code = "") {
         // The server's word must not end a warning that the person has got.
         if (!state.people.get(state.user)?.chainsDiffer) excuseOwnDevices(state, user);
     }
+    for (const { id, to, renew, posted } of state.drafts.all) {
+        if (to === user && renew && !posted) state.drafts.delete(id);
+    }
     state.link.keyless.add(user);
     state.link.fetched.set(user, { atMs: state.nowMs, prekeys: new Map() });
     return true;

@@ -239,7 +239,7 @@ export async function apply(state, { place, device, kind, to }, content, message
     }
     if (content.type === "resend") resend(state, writer, isGroup(to) ? to : writer.user, content.ids);
     const repaired = content.type === "resent" && (isOwn || writer.user !== state.user)
-        && takeResent(state, writer.user, content);
+        && takeResent(state, writer.user, content, to);
     if (repaired) await apply(state, repaired.incoming, repaired.content, repaired.message);
 }
 

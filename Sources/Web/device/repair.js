@@ -64,9 +64,6 @@ export function showInstead(state, incoming, type, message) {
     if (type === "lost" && message) report(state, incoming, states.lost, message);
 }
 
-/** @param {State} state @param {string} to @returns {boolean} */
-export const isStranger = (state, to) => !isGroup(to) && to !== state.user && !state.people.get(to)?.isAccepted;
-
 /** @param {State} state @param {Unread} unread */
 export function giveUp(state, { id, incoming, message }) {
     state.unread.delete(id);
@@ -79,11 +76,14 @@ export function giveUp(state, { id, incoming, message }) {
  * @param {State} state
  * @param {string} author
  * @param {import("../encryption/content.js").Content} resent
+ * @param {string} [way] Its recipient.
  */
-export function takeResent(state, author, { id, to, content: json }) {
+export function takeResent(state, author, { id, to, content: json }, way) {
     const message = toBase64(id);
     const waiting = state.unread.all.find((one) => one.message === message && one.incoming.place.author === author);
     if (!waiting) return undefined;
+    // Otherwise a removed member could still write into the group.
+    if (isGroup(waiting.incoming.to) && way !== waiting.incoming.to && !waiting.asksDirectly) return undefined;
     // The server names the recipient of an unread message. It must not move one to another conversation.
     const mustName = author === state.user && !isGroup(waiting.incoming.to);
     if (!json || ((to || mustName) && to !== waiting.incoming.to)) return void giveUp(state, waiting);
@@ -109,6 +109,8 @@ export function takeResent(state, author, { id, to, content: json }) {
  * @param {Uint8Array[]} ids
  */
 export function resend(state, reader, to, ids) {
+    const { isAccepted, releasedAtMs = 0 } = state.people.get(reader.user) ?? {};
+    const isStranger = !isGroup(to) && to !== state.user && !isAccepted;
     if (state.drafts.all.filter((draft) => draft.to === to && draft.only).length > idsMax) return;
     const asker = `resend ${to} ${reader.device}`;
     const asked = (state.mayRepeat(asker, 10 * minute) ? 0 : state.link.resent.get(asker) ?? 0) + (ids.length || 1);
@@ -120,9 +122,10 @@ export function resend(state, reader, to, ids) {
     for (const message of new Set(ids.map(toBase64))) {
         // Somebody whom this device saw leave a group gets nothing more.
         const copy = copies.find((one) => one.message === message && one.readers.includes(reader.user)
+            && (one.storedAtMs ?? Infinity) >= releasedAtMs
             && (!isGroup(one.to) || state.groups.get(one.to)?.members.members.includes(reader.user)));
         // An answer would accept a stranger, and show that this device is connected.
-        if (copy || !isStranger(state, to)) write(state, to, resentOf(message, copy), { only: [reader] });
+        if (copy || !isStranger) write(state, to, resentOf(message, copy), { only: [reader] });
     }
     shareKey(state, to, [reader]);
 }

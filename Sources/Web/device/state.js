@@ -72,7 +72,8 @@ export const inParts = (items, size) =>
 /**
  * A message that could not be decrypted.
  *
- * @typedef {{ id: number, incoming: Incoming, message: string, tries: number, nextTryMs: number }} Unread
+ * @typedef {{ id: number, incoming: Incoming, message: string, tries: number, nextTryMs: number,
+ *     asksDirectly?: boolean }} Unread
  */
 
 /**

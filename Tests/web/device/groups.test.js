@@ -218,9 +218,24 @@ scenario("a member without keys asks again when the group ends before the answer
 
 scenario("a removed member without keys gets no answer", async () => {
     const { alice, bob } = await writeEarly((admin, group, { name }) => admin.commands.removeMember(group, name));
+    // As after a dissolution.
+    const { unread } = bob.device.state;
+    await bob.connection.ask(() => unread.change(unread.all[0].id, { asksDirectly: true }));
     await until("alice is asked", () => bob.skip(11_000).then(() => alice.got("resend").length));
     await rest(alice);
     holds(!hasWritten(alice, bob), "alice is silent");
+});
+
+scenario("a removed author is not asked, and cannot write into the group any more", async () => {
+    const { alice, bob } = await writeEarly(async (admin, group, { name, api }) => {
+        await admin.api.put(`groups/${group}/admins/${name}`);
+        await api.delete(`groups/${group}/members/${admin.name}`);
+    });
+    await until("a try has passed", () => bob.skip(11_000).then(() => bob.device.state.unread.all[0].tries));
+    const [{ message, to, json }] = alice.device.state.copies.all;
+    alice.say(bob.name, { type: "resent", id: fromBase64(message), to, content: json });
+    await tell(alice, bob.name, "behind it", bob);
+    same([bob.texts, hasWritten(bob, alice)], [["behind it"], false]);
 });
 
 scenario("no question accepts a former member who would have to ask", async () => {

@@ -1,5 +1,6 @@
 // How a device takes identities from backups and from answers. These tests need no node.
 
+import { askAuthors } from "../../../Sources/Web/device/asking.js";
 import { followBlocks, learnBlocks, noteBlock } from "../../../Sources/Web/device/blocks.js";
 import { beginChecks, lossMark, takeLostIdentities } from "../../../Sources/Web/device/going-back.js";
 import { agreeToPerson, takeFetchedKeys } from "../../../Sources/Web/device/keys.js";
@@ -16,6 +17,7 @@ import { createDevice } from "../../../Sources/Web/encryption/device.js";
 import { systemRandomness } from "../../../Sources/Web/encryption/randomness.js";
 import { followContacts } from "../../../Sources/Web/recovery/contacts.js";
 import { checkHead } from "../../../Sources/Web/recovery/shapes.js";
+import { decodeSample } from "../samples.js";
 import { same, test } from "../suite.js";
 import { load } from "../vectors.js";
 
@@ -237,4 +239,14 @@ test("identities: an own message from before a lost time raises a doubt about it
         await apply(state, /** @type {any} */ (incoming), { type: "deletion", about: new Uint8Array(16) }, to);
     }
     same(state.updates.flatMap((update) => (update.type === "doubt" ? update.chat : [])), ["erin"]);
+});
+
+test("identities: the first stored format of a message that is asked for directly", async () => {
+    const [state, waiting] = [await newState(), await decodeSample("browser-asked-directly")];
+    const { author } = waiting.incoming.place;
+    state.unread.set(waiting.id, waiting);
+    state.people.change(author, { isAccepted: true });
+    [state.nowMs, state.link.drainedAtMs] = [waiting.nextTryMs, 0];
+    askAuthors(state);
+    same(state.drafts.all.map(({ to }) => to), [author]);
 });

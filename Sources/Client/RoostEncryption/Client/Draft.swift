@@ -49,6 +49,7 @@ struct Draft: Equatable, Sendable {
         if isControl, case .blocks = Content(content.bytes) { return false }
         return isComposed
     }
+    var isQuestion: Bool { if isControl, case .resend = Content(content.bytes) { true } else { false } }
     var isForAllMembers: Bool { to.isGroup && isComposed }
     /// Whether it is a ``SecondTurn``. No other control message takes the turn of the copies.
     var isAhead: Bool { isControl && turn == .again }
@@ -125,6 +126,8 @@ struct UnreadMessage: Equatable, Sendable {
     var tries = 0
     /// `nil` before the connection has drained.
     var nextTryAt: WallTime?
+    /// Whether its group is dissolved, or its author has left it. A removal must not open another way.
+    var asksDirectly: Bool = false
 
     /// After a recovery no other device has the messages that waited. So the last question for one stays open as long
     /// as its author keeps a copy.

@@ -103,7 +103,7 @@ extension EncryptedSession {
             link.backOff(user, now: now)
         case .refused(let code, _) where code == "NO_KEYS" || code == "UNKNOWN_USER":
             for draft in drafts where draft.to == Address(user) && draft.posted == nil {
-                if code == "NO_KEYS" { tellKeyless(user) } else { refuse(draft) }
+                if code == "NO_KEYS", !draft.isQuestion { tellKeyless(user) } else { refuse(draft) }
             }
             if code == "UNKNOWN_USER" { excuseOwnDevices(about: user) }
             if code == "UNKNOWN_USER", user != self.user, identity(of: user) != nil {

@@ -149,7 +149,7 @@ extension EncryptedSession {
     ) {
         guard let waiting = unread.first(where: { $0.message == id && $0.incoming.place.from == user }) else { return }
         let incoming = waiting.incoming
-        guard group == nil || incoming.place.to == group else { return }
+        guard incoming.place.to.ifGroup == group || group == nil && waiting.asksDirectly else { return }
         if let json, incoming.place.sentAt >= people[user]?.holder.releasedAt ?? 0 {
             // Only the server has said to whom another own device wrote. It could move an erasure to another person.
             let mustName: Bool = group == nil && (user == self.user || incoming.place.to.isGroup)

@@ -5,12 +5,12 @@ extension EncryptedSession {
     mutating func repair(now: WallTime, random: inout some Randomness) {
         var due: [RepairPeer: [MessageID]] = [:]
         let pending: [UnreadMessage] = unread.filter { $0.tries > 0 && now < $0.nextTryAt ?? 0 }
-        let asked: Set<RepairPeer> = Set(pending.map { RepairPeer(authorOf: $0.incoming, keys) })
+        let asked: Set<RepairPeer> = Set(pending.map { $0.peer(keys) })
         for index in unread.indices {
             guard let message = unread[index].message, let at = unread[index].nextTryAt, now >= at else { continue }
             if unread[index].awaitsAuthor(now: now), keys.ownChain.wasRecovered(keys.own.device) { continue }
             guard canAsk(unread[index].incoming.place.from) || now.since(at) >= SentCopy.lifetime else { continue }
-            let writer = RepairPeer(authorOf: unread[index].incoming, keys)
+            let writer = unread[index].peer(keys)
             guard !asked.contains(writer), due[writer, default: []].count < Content.listMax,
                 let mayWrite = mayWrite(to: writer, about: unread[index].incoming.place, now: now)
             else { continue }
@@ -37,11 +37,17 @@ extension EncryptedSession {
         }
     }
 
-    /// The answer to an earlier question can no longer come through a group that its reader or author has left.
-    mutating func askAnew(in group: Address, without removed: [UserName], now: WallTime) {
-        for (index, waiting) in unread.enumerated() where waiting.tries > 0 && waiting.incoming.place.to == group {
-            guard removed.contains(user) || removed.contains(waiting.incoming.place.from) else { continue }
-            (unread[index].tries, unread[index].nextTryAt) = (0, now)
+    /// Lets the messages that wait be repaired outside a group that is dissolved, or that their author has left.
+    mutating func redirectRepairs(after news: GroupNews, now: WallTime) {
+        let members: [UserName] = keys[news.group]?.members.members ?? []
+        for (index, waiting) in unread.enumerated() where waiting.incoming.place.to == news.group {
+            let author: UserName = waiting.incoming.place.from
+            let leaves: Bool = news.kind == .left && news.author == author
+            let ends: Bool = news.kind == .dissolved && (members.isEmpty || author == user || members.contains(author))
+            guard leaves || ends, !waiting.asksDirectly else { continue }
+            unread[index].asksDirectly = true
+            // The answer to an earlier question can no longer come.
+            if waiting.tries > 0 { (unread[index].tries, unread[index].nextTryAt) = (0, now) }
             changes.insert(.unread(waiting.id))
         }
     }
@@ -55,8 +61,9 @@ extension EncryptedSession {
     /// A question outside a group must not let its author in, or a name's next holder. `nil` until that is known.
     private mutating func mayWrite(to author: RepairPeer, about place: Incoming.Place, now: WallTime) -> Bool? {
         guard author.group != place.to.ifGroup, place.from != user else { return true }
-        guard place.sentAt >= people[place.from]?.holder.releasedAt ?? 0 else { return false }
-        if hasAccepted(place.from) { return true }
+        let person: PersonState = people[place.from] ?? PersonState()
+        guard place.sentAt >= person.holder.releasedAt else { return false }
+        if person.isAccepted, person.talkedAt >= person.holder.releasedAt { return true }
         if link.openness.renew(now: now) { ask(.fetchPrivacy) }
         return link.openness.isOpen
     }
@@ -114,7 +121,10 @@ extension EncryptedSession {
         let ids = ids.prefix(link.resent[peer, default: Budget(limit: Content.listMax)].take(ids.count, now: now))
         guard !ids.isEmpty else { return }
         for (index, id) in ids.enumerated() where !ids[..<index].contains(id) {
-            let copy = copies.all.first { $0.message == id && peer.wasAddressed($0.readers, in: $0.to, keys) }
+            let copy = copies.all.first {
+                $0.message == id && peer.wasAddressed($0.readers, in: $0.to, keys)
+                    && $0.source?.storedAt ?? .highest >= people[reader.user]?.holder.releasedAt ?? 0
+            }
             let draft = drafts.first {
                 $0.posted?.message == id && peer.wasAddressed($0.posted?.readers ?? [], in: $0.to, keys)
             }

@@ -1,7 +1,7 @@
 import RoostCore
 
-/// The other device of a repair, and the way to it. Messages of a group are repaired through that group while both
-/// people are in it.
+/// The other device of a repair, and the way to it. Messages of a group are repaired through that group, until it
+/// is dissolved or their author leaves.
 struct RepairPeer: Hashable, Comparable, Sendable {
     let reader: Reader
     let group: Address?
@@ -19,10 +19,11 @@ struct RepairPeer: Hashable, Comparable, Sendable {
     }
 }
 
-extension RepairPeer {
-    init(authorOf incoming: Incoming, _ keys: KeyStore) {
-        let sharesGroup: Bool = keys.members(of: incoming.place.to)?.members.contains(incoming.place.from) == true
-        self.init(reader: incoming.writer, group: sharesGroup ? incoming.place.to : nil)
+extension UnreadMessage {
+    func peer(_ keys: KeyStore) -> RepairPeer {
+        let place: Incoming.Place = incoming.place
+        let isDirect: Bool = asksDirectly && keys.members(of: place.to)?.members.contains(place.from) != true
+        return RepairPeer(reader: incoming.writer, group: isDirect ? nil : place.to.ifGroup)
     }
 }
 

@@ -164,6 +164,7 @@ extension UnreadMessage: StoredValue {
         message = try reader.readOptional()
         tries = try reader.readCount(limit: UnreadMessage.triesMax + 1)
         nextTryAt = try reader.readBool() ? try reader.readWallTime() : nil
+        if reader.left > 0 { asksDirectly = try reader.readBool() }
     }
 
     func write(to writer: inout ByteWriter) {
@@ -173,6 +174,7 @@ extension UnreadMessage: StoredValue {
         writer.writeCount(tries)
         writer.write(nextTryAt != nil)
         if let nextTryAt { writer.writeNumber(nextTryAt) }
+        if asksDirectly { writer.write(true) }
     }
 }
 

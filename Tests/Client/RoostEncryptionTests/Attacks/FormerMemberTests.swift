@@ -1,3 +1,4 @@
+import Foundation
 import RoostCore
 import RoostEncryption
 import Testing
@@ -25,6 +26,7 @@ import Testing
     @Test(arguments: [Group.Edit.dissolve, .leave])
     func `the reader asks the author directly`(edit: Group.Edit) throws {
         try server.edit(edit, by: alice)
+        try server.restart(bob)
         try server.wait(seconds: 15)
         #expect(bob.shown == [text])
     }
@@ -39,8 +41,28 @@ import Testing
         #expect(bob.shown == [text])
     }
 
-    @Test func `a reader who has left gets no answer`() throws {
-        try server.edit(.remove([Address(bob.user)]), by: alice)
+    @Test func `the first format of a message that is asked for directly is read`() throws {
+        let tests = (0..<4).reduce(URL(filePath: #filePath)) { url, _ in url.deletingLastPathComponent() }
+        let record = try #require(bob.records.keys.first { if case .unread = $0 { true } else { false } })
+        try server.edit(.dissolve, by: alice)
+        bob.records[record] = Array(try Data(contentsOf: tests.appending(path: "released/records/asked-directly")))
+        try server.restart(bob)
+        try server.wait(seconds: 15)
+        #expect(directPosts == 1)
+    }
+
+    @Test func `a removed author is not asked, also after a dissolution`() throws {
+        try server.edit(.remove([Address(alice.user)]), by: bob)
+        try server.edit(.dissolve, by: bob)
+        try server.wait(seconds: 15)
+        #expect(directPosts == 0 && bob.shown.isEmpty)
+    }
+
+    @Test func `a removed reader gets no answer`() throws {
+        try server.edit(.remove([Address(bob.user)]), by: alice, hiddenFrom: bob)
+        let event = #"{"version":4,"event":"dissolved","by":"alice"}"#
+        let news = try GroupNews(event: Array(event.utf8), in: server.address)
+        try server.pass(to: bob) { $0.takeNews(news, now: $1, random: &$2) }
         try server.wait(seconds: 15)
         #expect(directPosts == 1 && alice.posts.allSatisfy(\.to.isGroup) && bob.shown.isEmpty)
     }

@@ -39,6 +39,7 @@ extension EncryptedSession {
 
     /// Returns `false` if the event does not fit the list, which must then be fetched.
     mutating func apply(_ news: GroupNews, now: WallTime) -> Bool {
+        redirectRepairs(after: news, now: now)
         let known = keys.members(of: news.group)
         if news.admits(user), known == nil || keys[news.group]?.wasAgreed == false {
             let alone = MembersAnswer(group: news.group, version: news.version, isLinkOpen: false, members: [user])
@@ -73,7 +74,6 @@ extension EncryptedSession {
             tell(.membersUnconfirmed(news.group))
         }
         if change.removed.contains(user) { keys[news.group]?.ownKey = nil }
-        askAnew(in: news.group, without: change.removed, now: now)
         if !strangers.isEmpty { tell(.strangers(news.group, strangers)) }
         let added = change.added.filter { !strangers.contains($0) && known?.members.contains($0) == false }
         guard !added.isEmpty else { return true }
