@@ -99,7 +99,9 @@ def test_a_dissolved_group_takes_no_message_and_no_member(node, person, tmp_path
         for chat in erin, fred:
             chat.prints(line)
         assert {"last words", line} < set(away.texts(4))
+        nodes.register(node, "owls")
         assert "you are not in this group" in away.roost("send", group, "too late", code=1).stderr
+        assert f"{group} for a group" in away.roost("send", "owls", "too late", code=1).stderr
 
     assert not listed(node, "--search", "owls")["groups"] and not listed(node, "--member", "fred")["groups"]
     assert not ask(node, "GET /v1/requests", token).json["invitations"]

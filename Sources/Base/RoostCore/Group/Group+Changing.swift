@@ -187,6 +187,8 @@ extension Group {
             isDissolved = true
             invitationHash = []
             event.kind = .dissolved
+            // A device that was away can no longer ask for it.
+            event.name = name
         }
         // The remaining members need an admin.
         guard isDissolved || members.contains(where: { $0.isPresent && $0.isAdmin }) else { throw .lastAdmin }
