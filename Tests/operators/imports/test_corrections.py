@@ -136,6 +136,17 @@ def test_a_correction_takes_nothing_from_another_account(node):
         ("ivy", "Ivy Orr", "ivy@example.org", None, "active")]
 
 
+def test_swapped_numbers_are_bad_rows_until_one_is_free(node):
+    first = links(load(node, HEADER + "uma,,,+447700900171\nvic,,,+447700900172")[0])
+    swapped = HEADER + "uma,,,+447700900172\nvic,,,+447700900171"
+    assert "roost user edit vic --no-mobile" in load(node, swapped, "--update", "--same-people", code=1)[1]
+    for name in first:
+        run("user", "edit", name, "--no-mobile", at=node)
+    load(node, swapped, "--update", "--same-people")
+    assert [row[3] for row in stored(node, "uma", "vic")] == ["+447700900172", "+447700900171"]
+    assert not any(works(node, link) for link in first.values())
+
+
 def test_an_edit_sets_and_removes_details_and_is_recorded_without_them(node):
     run("user", "add", "jo", at=node, given=PASSWORD)
     link = json.loads(run("user", "reset-password", "jo", "--json", at=node)[0])["link"]

@@ -143,7 +143,14 @@ public struct AccountImport: Sendable {
         edit.enable()
         for handle in row.handles { edit.set(handle) }
         if !row.displayName.text.isEmpty { edit.set(row.displayName) }
-        var changes: [AccountEdit.Change] = try await edit.check()
+        var changes: [AccountEdit.Change]
+        do {
+            changes = try await edit.check()
+        } catch let taken as Denial where taken.fault.code == .mobileTaken && account.awaitsLink {
+            // The command would go on without the number. But the link may have gone to the wrong one.
+            guard let wrong = account.handle(.mobile) else { throw taken }
+            throw Denial.badRequest("the account keeps \(wrong.text) and its link, because \(taken.text)")
+        }
         let isUnused: Bool = account.password.isImported
         if isUnused, row.password != nil { changes.append(AccountEdit.Change("password", from: "", to: "set")) }
         if outcome.changes == nil, !changes.isEmpty { (outcome.changes, outcome.note) = (changes, edit.warning) }
