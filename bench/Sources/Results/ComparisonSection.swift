@@ -2,35 +2,43 @@
 struct ComparisonSection {
     let report: ComparisonReport
 
+    private typealias Column = (title: String, cell: (ComparisonReport.Row) -> String)
+
     var markdown: String {
-        let base = report.row(.oneNode)
-        func cell(_ value: ComparisonReport.Spread?, digits: Int, unit: Double = 1) -> String {
-            value.map { decimal($0.median / unit, digits) } ?? "–"
+        let rates: [Int] = Set(report.rows.flatMap { $0.atRates ?? [] }.map(\.rate)).sorted()
+        let atRates: [Column] = rates.map { (rate: Int) -> Column in
+            figure("CPU µs each at \(rate) a second", digits: 0) { row in
+                report.row(row.server)?.atRates?.first { $0.rate == rate }?.cpuMicrosecondsPerMessage
+            }
         }
-        var lines = [
-            "| | messages/s | × one node of Roost | CPU µs per message | p50, p99 at half of that rate | KB per idle socket "
-                + "| an acknowledged message is |",
-            "|---|---|---|---|---|---|---|",
+        let idle: Column = figure("KB per idle socket", digits: 1, unit: 1000) { $0.idleBytesPerSocket }
+        let promise: Column = ("an acknowledged message is", { $0.promise })
+        let rounds: Int = report.rows.map(\.messagesPerSecond.rounds.count).max() ?? 0
+        return (report.oneInFlight.map { table($0, window: 1, further: atRates) } ?? "")
+            + table(report.rows, window: report.window, further: [idle, promise])
+            + "Medians of \(rounds) rounds in turn, \(report.pairs) pairs, \(report.bodyBytes) bytes:\n"
+            + report.versions.joined(separator: ", ") + ".\n\n"
+    }
+
+    private func figure(
+        _ title: String, digits: Int, unit: Double = 1,
+        _ value: @escaping (ComparisonReport.Row) -> ComparisonReport.Spread?
+    ) -> Column {
+        (title, { value($0).map { decimal($0.median / unit, digits) } ?? "–" })
+    }
+
+    private func table(_ rows: [ComparisonReport.Row], window: Int, further: [Column]) -> String {
+        let load: [Column] = [
+            ("\(window) in flight", { $0.server.name }),
+            figure("messages/s", digits: 0) { $0.messagesPerSecond },
+            figure("CPU µs each", digits: 0) { $0.cpuMicrosecondsPerMessage },
+            figure("p50 at half of that rate, ms", digits: 1, unit: 1000) { $0.pacedP50Microseconds },
+            figure("p99, ms", digits: 0, unit: 1000) { $0.pacedP99Microseconds },
         ]
-        for row in report.rows {
-            let ratio = base.map { row.messagesPerSecond.median / max(1, $0.messagesPerSecond.median) }
-            let cells = [
-                row.server.name, cell(row.messagesPerSecond, digits: 0), ratio.map { decimal($0, 2) } ?? "–",
-                cell(row.cpuMicrosecondsPerMessage, digits: 1),
-                cell(row.pacedP50Microseconds, digits: 1, unit: 1000) + ", "
-                    + cell(row.pacedP99Microseconds, digits: 0, unit: 1000) + " ms",
-                cell(row.idleBytesPerSocket, digits: 1, unit: 1000), row.promise,
-            ]
-            lines.append("| " + cells.joined(separator: " | ") + " |")
-        }
-        let rounds = report.rows.map(\.messagesPerSecond.rounds.count).max() ?? 0
-        lines += [
-            "",
-            "Medians of \(rounds) rounds in turn, \(report.pairs) pairs, \(report.bodyBytes) bytes, "
-                + "window \(report.window):\n" + report.versions.joined(separator: ", ") + ".",
-            "",
-        ]
-        return lines.joined(separator: "\n") + "\n"
+        let columns: [Column] = load + further
+        let cells: [[String]] =
+            [columns.map(\.title), columns.map { _ in "---" }] + rows.map { row in columns.map { $0.cell(row) } }
+        return cells.map { "| " + $0.joined(separator: " | ") + " |\n" }.joined() + "\n"
     }
 
     var charts: [any Chart] {
