@@ -84,6 +84,7 @@ struct ClusterRestoration: BackupCluster {
     }
 
     func finishRestore() async throws {
+        try await closeSeams()
         guard staysClosed else { return _ = try await finish() }
         do {
             try await admin.post("/admin/v1/restoration/hold", json: [String: String]())
@@ -97,6 +98,18 @@ struct ClusterRestoration: BackupCluster {
         let answer = try await admin.post(
             "/admin/v1/restoration/finish\(isAlone ? "?alone=true" : "")", json: [String: String]())
         return try JSONDecoder().decode(ClusterFactsAnswer.self, from: Data(answer))
+    }
+
+    private func closeSeams() async throws {
+        var next: Int? = 0
+        while let cursor = next {
+            do {
+                let answer: [UInt8] = try await admin.post("/admin/v1/restore/seams", json: ["cursor": cursor])
+                next = try JSONDecoder().decode([String: Int].self, from: Data(answer))["next"]
+            } catch ClientError.refused(_, status: 404, _, _) {
+                return  // The nodes run release 0.7.
+            }
+        }
     }
 
     private func post(_ step: String, _ facts: ClusterFacts, _ time: WallTime) async throws {

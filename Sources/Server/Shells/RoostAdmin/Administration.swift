@@ -60,6 +60,7 @@ package struct Administration {
             DrainResources(drain: drain, control: control),
             restoration,
             RestoredLosses(exchange: losses), OlderCopyResource(exchange: losses),
+            RestoredSeams(control: control, accounts: lostAccounts, loss: regionLoss),
             regions,
             regions.desk,
             signUps,

@@ -79,7 +79,7 @@ package struct FormerHolders: Sendable {
         }
     }
 
-    private func hasGone(_ name: UserName, since backupAt: WallTime) async throws -> Bool {
+    func hasGone(_ name: UserName, since backupAt: WallTime) async throws -> Bool {
         let account: Account? = try await accounts.account(named: name)
         if account?.isPerson == false { return true }
         let time: WallTime? =
