@@ -83,9 +83,10 @@ export function takeResent(state, author, { id, to, content: json }, way) {
     const waiting = state.unread.all.find((one) => one.message === message && one.incoming.place.author === author);
     if (!waiting) return undefined;
     // Otherwise a removed member could still write into the group.
-    if (isGroup(waiting.incoming.to) && way !== waiting.incoming.to && !waiting.asksDirectly) return undefined;
+    const isOutside = isGroup(waiting.incoming.to) && way !== waiting.incoming.to;
+    if (isOutside && !(waiting.asksDirectly && way === state.user)) return undefined;
     // The server names the recipient of an unread message. It must not move one to another conversation.
-    const mustName = author === state.user && !isGroup(waiting.incoming.to);
+    const mustName = isOutside || (author === state.user && !isGroup(waiting.incoming.to));
     if (!json || ((to || mustName) && to !== waiting.incoming.to)) return void giveUp(state, waiting);
     // A name's new holder must not speak for the former one.
     if (waiting.incoming.place.atMs < (state.people.get(author)?.releasedAtMs ?? 0)) return void giveUp(state, waiting);
@@ -118,6 +119,7 @@ export function resend(state, reader, to, ids) {
     if (asked > idsMax) return;
     const unsent = state.drafts.all
         .flatMap((one) => (one.posted && !one.only && one.turn !== "again" ? { ...one, ...one.posted } : []));
+    /** @type {{ message: string, to: string, json: Uint8Array, readers: string[], storedAtMs?: number }[]} */
     const copies = [...state.copies.all, ...unsent];
     for (const message of new Set(ids.map(toBase64))) {
         // Somebody whom this device saw leave a group gets nothing more.

@@ -173,8 +173,8 @@ export class Link {
     isOnline = false;
     /** Whether the node divides messages, and answers requests for many accounts' keys. */
     hasLargeGroups = false;
-    /** Whether everybody may write to this account. @type {boolean | undefined} */
-    isOpen;
+    /** Whether everybody may write to this account. */
+    isOpen = /** @type {boolean | undefined} */ (undefined);
     /** When the server was last restored, as its `welcome` says; 0 for never. */
     restoredAtMs = 0;
     /** Changes with each restore or loss of any region; 0 for none. */

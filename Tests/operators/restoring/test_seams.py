@@ -6,7 +6,7 @@ import json
 import types
 
 from harness import nodes
-from harness.operating import admin_port, run
+from harness.operating import admin_port, finish, run
 from harness.tap import Tap
 from harness.waiting import wait_for
 
@@ -43,6 +43,7 @@ class Seams(Case):
         with self.half_of_a_backup(node):
             for name in new:
                 nodes.register(node, name)
+                self.operate("user", "edit", name, "--email", f"{name}@example.org")
             for name, token in old.items():
                 for other in new:
                     assert ask(node, f"PUT /v1/contacts/{other}", token).status < 300
@@ -50,7 +51,7 @@ class Seams(Case):
                     members = [*(old.keys() - {name}), *new]
                     assert ask(node, "POST /v1/groups", token, {"name": "hens", "members": members}).status == 201
         [node] = self.waiting(1, "--password-cost", "4")
-        self.restore()
+        warnings = finish(self.program, "restore", self.backups, "--expect", 1, "--data", node.folder / "data").stderr
 
         people = {user["user"] for user in json.loads(self.operate("user", "list", "--json"))["users"]}
         groups = {each["group"] for each in json.loads(self.operate("group", "list", "--json"))["groups"]}
@@ -63,3 +64,7 @@ class Seams(Case):
             assert {each["group"] for each in ask(node, "GET /v1/groups", token).json["groups"]} == groups
             known |= set(ask(node, "GET /v1/contacts", token).json["contacts"])
         assert known == people & set(new)
+        assert ", ".join(sorted(set(new) - people)) in warnings
+        for name in known:
+            refusal = self.operate("user", "edit", "old0", "--email", f"{name}@example.org", code=1)
+            assert f"the account {name} has" in refusal

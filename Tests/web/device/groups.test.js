@@ -179,7 +179,11 @@ scenario("a member who was left out gets the message without asking, and a remov
     await until("bob reads it", () => bob.texts.includes("first"));
 });
 
-/** Bob has no keys yet when alice writes. @param {(alice: Person, group: string, bob: Person) => Promise<unknown>} end */
+/**
+ * Bob has no keys yet when alice writes.
+ *
+ * @param {(alice: Person, group: string, bob: Person) => Promise<unknown>} end
+ */
 async function writeEarly(end) {
     const [[alice, carol], bob] = [await signUp("alice", "carol"), await enter("users", unique("bob"))];
     const group = await create(alice, bob, carol);

@@ -129,7 +129,7 @@ scenario("Swift: a browser links the chat, and signs for its groups", async () =
     });
 });
 
-scenario("Swift: members without keys get the messages of a group that is dissolved before their first start", async () => {
+scenario("Swift: members without keys get the messages of a dissolved group", async () => {
     const [web, swift] = [await create("users", unique("web")), await create("users", unique("swift"))];
     const [[admin], name] = [await signUp("admin"), unique("author")];
     await withChat([name, "--register"], async ({ enter, prints }) => {

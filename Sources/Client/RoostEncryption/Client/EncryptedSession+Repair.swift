@@ -9,11 +9,12 @@ extension EncryptedSession {
         for index in unread.indices {
             guard let message = unread[index].message, let at = unread[index].nextTryAt, now >= at else { continue }
             if unread[index].awaitsAuthor(now: now), keys.ownChain.wasRecovered(keys.own.device) { continue }
-            guard canAsk(unread[index].incoming.place.from) || now.since(at) >= SentCopy.lifetime else { continue }
-            let writer = unread[index].peer(keys)
-            guard !asked.contains(writer), due[writer, default: []].count < Content.listMax,
-                let mayWrite = mayWrite(to: writer, about: unread[index].incoming.place, now: now)
-            else { continue }
+            let (place, writer): (Incoming.Place, RepairPeer) = (unread[index].incoming.place, unread[index].peer(keys))
+            guard rules.canAsk(place.from) || now.since(at) >= SentCopy.lifetime else { continue }
+            guard !asked.contains(writer), due[writer, default: []].count < Content.listMax else { continue }
+            let known: Bool? = rules.mayWrite(to: writer, about: place)
+            if known == nil, link.openness.renew(now: now) { ask(.fetchPrivacy) }
+            guard let mayWrite = known ?? link.openness.isOpen else { continue }
             unread[index].tries += 1
             unread[index].nextTryAt = now + UnreadMessage.pause
             changes.insert(.unread(unread[index].id))
@@ -25,48 +26,13 @@ extension EncryptedSession {
             output.transaction.append(.lost(given.incoming.place, message))
         }
         for (peer, messages) in due.sorted(by: { $0.key < $1.key }) {
-            let writer = peer.reader
-            let devices = keys[writer.user].chain.readers.map(\.id).filter {
-                writer.user != user || $0 != keys.own.device
-            }
-            // If the device was removed, another one of the account may have the messages.
-            let isRemoved = !devices.isEmpty && !devices.contains(writer.device)
-            let renews = now.since(link.repairedAt[writer] ?? 0) >= UnreadMessage.pause
-            if renews { link.repairedAt[writer] = now }
-            write(.resend(messages), to: peer, only: isRemoved ? devices : [writer.device], renews: renews)
+            let renews = now.since(link.repairedAt[peer.reader] ?? 0) >= UnreadMessage.pause
+            if renews { link.repairedAt[peer.reader] = now }
+            write(.resend(messages), to: peer, only: rules.devices(for: peer.reader), renews: renews)
         }
     }
 
-    /// Lets the messages that wait be repaired outside a group that is dissolved, or that their author has left.
-    mutating func redirectRepairs(after news: GroupNews, now: WallTime) {
-        let members: [UserName] = keys[news.group]?.members.members ?? []
-        for (index, waiting) in unread.enumerated() where waiting.incoming.place.to == news.group {
-            let author: UserName = waiting.incoming.place.from
-            let leaves: Bool = news.kind == .left && news.author == author
-            let ends: Bool = news.kind == .dissolved && (members.isEmpty || author == user || members.contains(author))
-            guard leaves || ends, !waiting.asksDirectly else { continue }
-            unread[index].asksDirectly = true
-            // The answer to an earlier question can no longer come.
-            if waiting.tries > 0 { (unread[index].tries, unread[index].nextTryAt) = (0, now) }
-            changes.insert(.unread(waiting.id))
-        }
-    }
-
-    /// A question to an identity that is not accepted yet would be dropped, and the next one comes an hour later.
-    private func canAsk(_ author: UserName) -> Bool {
-        let lacksChain: Bool = keys[author].chain.entries.isEmpty && isFetching(author)
-        return people[author]?.isUndecided != true && !lacksChain
-    }
-
-    /// A question outside a group must not let its author in, or a name's next holder. `nil` until that is known.
-    private mutating func mayWrite(to author: RepairPeer, about place: Incoming.Place, now: WallTime) -> Bool? {
-        guard author.group != place.to.ifGroup, place.from != user else { return true }
-        let person: PersonState = people[place.from] ?? PersonState()
-        guard place.sentAt >= person.holder.releasedAt else { return false }
-        if person.isAccepted, person.talkedAt >= person.holder.releasedAt { return true }
-        if link.openness.renew(now: now) { ask(.fetchPrivacy) }
-        return link.openness.isOpen
-    }
+    private var rules: RepairRules { RepairRules(session: self) }
 
     private mutating func write(_ content: Content, to peer: RepairPeer, only: [DeviceID], renews: Bool = false) {
         let user = peer.reader.user
@@ -116,22 +82,11 @@ extension EncryptedSession {
 
     /// Sends messages again to a device that could not read them, if it was meant to.
     mutating func resend(_ ids: [MessageID], to reader: Reader, in group: Address?, now: WallTime) {
-        let isStranger: Bool = group == nil && reader.user != user && !hasAccepted(reader.user)
         let peer = RepairPeer(reader: reader, group: group)
         let ids = ids.prefix(link.resent[peer, default: Budget(limit: Content.listMax)].take(ids.count, now: now))
         guard !ids.isEmpty else { return }
         for (index, id) in ids.enumerated() where !ids[..<index].contains(id) {
-            let copy = copies.all.first {
-                $0.message == id && peer.wasAddressed($0.readers, in: $0.to, keys)
-                    && $0.source?.storedAt ?? .highest >= people[reader.user]?.holder.releasedAt ?? 0
-            }
-            let draft = drafts.first {
-                $0.posted?.message == id && peer.wasAddressed($0.posted?.readers ?? [], in: $0.to, keys)
-            }
-            let content = copy?.content ?? draft?.content
-            // An answer would accept a stranger, and show that this device is online.
-            if isStranger, content == nil { continue }
-            write(.resent(id, ifItFits: content, to: copy?.to ?? draft?.to), to: peer, only: [reader.device])
+            if let answer = rules.answer(for: id, to: peer) { write(answer, to: peer, only: [reader.device]) }
         }
         if let group { resendSenderKey(of: group, to: reader) }
     }

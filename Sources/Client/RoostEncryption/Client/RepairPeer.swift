@@ -25,6 +25,17 @@ extension UnreadMessage {
         let isDirect: Bool = asksDirectly && keys.members(of: place.to)?.members.contains(place.from) != true
         return RepairPeer(reader: incoming.writer, group: isDirect ? nil : place.to.ifGroup)
     }
+
+    /// Opens the direct way if the event dissolves its group, or its author leaves. Returns whether it has.
+    mutating func redirect(after news: GroupNews, _ keys: KeyStore, now: WallTime) -> Bool {
+        guard incoming.place.to == news.group, !asksDirectly else { return false }
+        let (author, members): (UserName, [UserName]) = (incoming.place.from, keys[news.group]?.members.members ?? [])
+        let wasIn: Bool = members.isEmpty || author == keys.own.user || members.contains(author)
+        asksDirectly = news.kind == .dissolved && wasIn || news.kind == .left && news.author == author
+        // The answer to an earlier question can no longer come.
+        if asksDirectly, tries > 0 { (tries, nextTryAt) = (0, now) }
+        return asksDirectly
+    }
 }
 
 /// Whether everybody may write to this account. Only then may a repair write to a stranger, because that accepts them.

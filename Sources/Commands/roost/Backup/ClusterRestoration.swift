@@ -16,6 +16,9 @@ struct ClusterRestoration: BackupCluster {
     var isAlone: Bool = false
     /// Whether people stay out after the restore.
     var staysClosed: Bool = false
+    /// Whether the restore adds saved changes.
+    var hasChanges: Bool = false
+    var observer: (any BackupObserver)?
 
     func facts() async throws -> ClusterFacts {
         let answer: ClusterFactsAnswer = try await Self.supported {
@@ -101,15 +104,22 @@ struct ClusterRestoration: BackupCluster {
     }
 
     private func closeSeams() async throws {
-        var next: Int? = 0
+        var (next, unseated): (Int?, Set<String>) = (0, [])
         while let cursor = next {
+            let body: [UInt8]
             do {
-                let answer: [UInt8] = try await admin.post("/admin/v1/restore/seams", json: ["cursor": cursor])
-                next = try JSONDecoder().decode([String: Int].self, from: Data(answer))["next"]
-            } catch ClientError.refused(_, status: 404, _, _) {
+                let question: SeamsQuestion = SeamsQuestion(cursor: cursor, hasChanges: hasChanges)
+                body = try await admin.post("/admin/v1/restore/seams", json: question)
+            } catch ClientError.refused(_, _, code: "NOT_FOUND", _) {
                 return  // The nodes run release 0.7.
             }
+            let answer: SeamsAnswer = try JSONDecoder().decode(SeamsAnswer.self, from: Data(body))
+            (next, unseated) = (answer.next, unseated.union(answer.unseated))
         }
+        guard !unseated.isEmpty else { return }
+        observer?.warn(
+            "These names have left their groups, because the backup lacks their accounts, as after a sign-up or a "
+                + "deletion while it ran: \(unseated.sorted().joined(separator: ", ")). Admins can add them again.")
     }
 
     private func post(_ step: String, _ facts: ClusterFacts, _ time: WallTime) async throws {

@@ -95,7 +95,8 @@ struct RestoreCommand: AsyncParsableCommand {
                     saying: "\nThe restore is not complete. Run the command again, with --number \(index.number).")
                 defer { interruption.end() }
                 let cluster = ClusterRestoration(
-                    admin: admin, expect: expect, slots: slots, isAlone: alone, staysClosed: closed)
+                    admin: admin, expect: expect, slots: slots, isAlone: alone, staysClosed: closed,
+                    hasChanges: replay != nil, observer: opened.display)
                 var run = RestoreRun(
                     from: archive, cluster: cluster,
                     accounts: ClusterAccounts(admin: admin), files: ClusterFiles(admin: admin), observer: opened.display

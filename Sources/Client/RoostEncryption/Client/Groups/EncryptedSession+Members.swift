@@ -39,7 +39,9 @@ extension EncryptedSession {
 
     /// Returns `false` if the event does not fit the list, which must then be fetched.
     mutating func apply(_ news: GroupNews, now: WallTime) -> Bool {
-        redirectRepairs(after: news, now: now)
+        for index in unread.indices where unread[index].redirect(after: news, keys, now: now) {
+            changes.insert(.unread(unread[index].id))
+        }
         let known = keys.members(of: news.group)
         if news.admits(user), known == nil || keys[news.group]?.wasAgreed == false {
             let alone = MembersAnswer(group: news.group, version: news.version, isLinkOpen: false, members: [user])

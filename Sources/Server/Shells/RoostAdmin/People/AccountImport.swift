@@ -149,7 +149,9 @@ public struct AccountImport: Sendable {
         } catch let taken as Denial where taken.fault.code == .mobileTaken && account.awaitsLink {
             // The command would go on without the number. But the link may have gone to the wrong one.
             guard let wrong = account.handle(.mobile) else { throw taken }
-            throw Denial.badRequest("the account keeps \(wrong.text) and its link, because \(taken.text)")
+            throw Denial.badRequest(
+                "the account keeps \(wrong.text) and its link until roost user edit \(row.name) --no-mobile, because "
+                    + taken.text)
         }
         let isUnused: Bool = account.password.isImported
         if isUnused, row.password != nil { changes.append(AccountEdit.Change("password", from: "", to: "set")) }
