@@ -4,6 +4,7 @@ import itertools
 import re
 import shutil
 
+from harness import network
 from harness.nodes import register
 from harness.operating import finish
 from harness.waiting import wait_for
@@ -101,3 +102,13 @@ def test_the_check_of_the_settings_names_files_that_were_not_moved(roost, start_
     (data / "media").unlink()
     assert check(f"media-data: {tmp_path / 'records'}") == (False, False)
     assert "more than its disk has" in finish(roost, "config", "check", "--free-bytes-min", "900T", settings).stderr
+
+
+def test_doctor_names_a_setting_that_leads_to_a_former_port(roost, start_cluster, tmp_path):
+    [node] = start_cluster(1, slots=8).nodes
+    address, settings = node.url.removeprefix("http://"), tmp_path / "roost.yaml"
+    with network.free_ports() as former:
+        for url, is_named in (f"http://127.0.0.1:{former}", True), (node.url, False):
+            settings.write_text(f"data: {node.folder / 'data'}\nlisten: {address}\npublic-url: {url}\n")
+            findings = finish(roost, "doctor", "--config", settings, code=None).stdout
+            assert ("public-url leads to" in findings) == is_named, findings
