@@ -111,6 +111,15 @@ def test_a_dissolved_group_takes_no_message_and_no_member(node, person, tmp_path
     assert late.status == 201 and not listed(node, "--member", "late")["groups"]
 
 
+def test_the_end_of_an_account_names_the_members_who_could_not_read_it_yet(node):
+    token = nodes.register(node, "leaver")
+    nodes.register(node, "present")
+    operate(node, "user", "import", "-", typed="user\nabsent\n")
+    make(node, token, "geese", "present", "absent")
+    for words in ("disable", "leaver"), ("delete", "leaver", "--yes"):
+        assert "have no device yet: absent. " in operate(node, "user", *words).stderr
+
+
 def test_the_pages_of_the_list_have_each_group_once(node):
     token = nodes.register(node, "founder")
     made = sorted(make(node, token, f"flock {number}") for number in range(5))

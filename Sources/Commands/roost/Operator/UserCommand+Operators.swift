@@ -88,7 +88,10 @@ extension UserCommand {
 
         @OptionGroup var user: UserOptions
 
-        func run() async throws { try await user.act(.disable) }
+        func run() async throws {
+            try await user.act(.disable)
+            await LateReaders(name: user.name, node: user.node).warn()
+        }
     }
 
     /// `roost user enable`
@@ -116,6 +119,7 @@ extension UserCommand {
         var yes = false
 
         func run() async throws {
+            await LateReaders(name: user.name, node: user.node).warn()
             if !yes { try user.confirm("Delete \(user.name) for good?") }
             try await user.act(.delete)
         }
