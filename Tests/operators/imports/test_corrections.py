@@ -89,6 +89,8 @@ def test_a_namesake_gets_nothing_of_an_account(node):
                        "+447700900132\ngil,,gil@example.org,,disabled")[0])
     run("user", "add", "fay", at=node, given=PASSWORD)
     before = stored(node, "dee", "eli", "fay", "gil")
+    messages = load(node, HEADER + "fay,Fay,fay@example.net\ndee,Dee Ash,dee@example.org")[1]
+    assert messages.count("may be another person's") == 1 and "roost user show fay" in messages
     second = HEADER + ("dee,Dee Ash,dee@example.net,,suspended\neli,Eli Fox,eli@example.net,+447700900132\n"
                        "fay,Fay,fay@example.net\ngil,,,,active")
     report, messages = load(node, second, "--update", "--enable", "--new-links", code=1)

@@ -119,7 +119,8 @@ struct ClusterRestoration: BackupCluster {
         guard !unseated.isEmpty else { return }
         observer?.warn(
             "These names have left their groups, because the backup lacks their accounts, as after a sign-up or a "
-                + "deletion while it ran: \(unseated.sorted().joined(separator: ", ")). Admins can add them again.")
+                + "deletion while it ran: \(unseated.sorted().joined(separator: ", ")). "
+                + "Others who joined a group meanwhile may be missing from it too. Admins can add them again.")
     }
 
     private func post(_ step: String, _ facts: ClusterFacts, _ time: WallTime) async throws {

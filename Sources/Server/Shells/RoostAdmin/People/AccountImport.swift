@@ -177,7 +177,10 @@ public struct AccountImport: Sendable {
         let random: any PasswordService = admission.random
         if let existing {
             try row.requireAgreement(with: existing)
-            guard existing.awaitsLink else { return existing }
+            guard existing.awaitsLink else {
+                outcome.note = row.doubt(about: existing)
+                return existing
+            }
         }
         var account: Account = existing ?? Account(name: row.name, password: .imported(random: random.randomBytes(16)))
         if existing == nil {

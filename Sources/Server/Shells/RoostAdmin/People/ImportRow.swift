@@ -47,6 +47,13 @@ struct ImportRow: Sendable {
         }
     }
 
+    /// Somebody else may have signed up under the name. Release 0.7 takes such a row, so it is no bad one.
+    func doubt(about account: Account) -> String? {
+        guard !handles.isEmpty, !handles.contains(where: { account.handle($0.kind) == $0 }) else { return nil }
+        return "an account with this name exists and shares no address or number with this row, so it may be another "
+            + "person's. It is unchanged, and the row got no link: see roost user show \(name)"
+    }
+
     /// Throws unless the row may correct the account. A display name proves nothing, because namesakes share it too.
     func requireSamePerson(as account: Account, enabling: Bool) throws(Denial) {
         func doubt(_ reason: String, _ option: String) -> Denial {
