@@ -105,6 +105,8 @@ struct ClusterRestoration: BackupCluster {
 
     private func closeSeams() async throws {
         var (next, unseated): (Int?, Set<String>) = (0, [])
+        // After a failure, the next attempt finds them gone.
+        defer { warn(of: unseated) }
         while let cursor = next {
             let body: [UInt8]
             do {
@@ -116,9 +118,12 @@ struct ClusterRestoration: BackupCluster {
             let answer: SeamsAnswer = try JSONDecoder().decode(SeamsAnswer.self, from: Data(body))
             (next, unseated) = (answer.next, unseated.union(answer.unseated))
         }
+    }
+
+    private func warn(of unseated: Set<String>) {
         guard !unseated.isEmpty else { return }
         observer?.warn(
-            "These names have left their groups, because the backup lacks their accounts, as after a sign-up or a "
+            "These names have left groups that did not fit their accounts in the backup, as after a sign-up or a "
                 + "deletion while it ran: \(unseated.sorted().joined(separator: ", ")). "
                 + "Others who joined a group meanwhile may be missing from it too. Admins can add them again.")
     }

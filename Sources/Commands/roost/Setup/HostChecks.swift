@@ -95,11 +95,11 @@ struct HostChecks {
     /// The settings that send people to a port of this host on which no program listens.
     private func deadEnds() async -> [Finding] {
         let targets: [(key: String, address: String)] = [
-            ("public-url", HostPort.join(settings.publicHost, settings.publicPort)),
             ("client-advertise", settings.clientAdvertise),
+            ("public-url", HostPort.join(settings.publicHost, settings.publicPort)),
         ]
         var findings: [Finding] = []
-        for (key, address) in targets {
+        for (key, address) in targets where settings.given[key] != nil {
             guard let (host, port) = HostPort.split(address), port != HostPort.split(settings.listen)?.port,
                 let own = IPAddress(host), own.isLoopback || HostNetwork.addresses.contains(own),
                 await HostNetwork.obstacle(at: address, needsUDP: false) == nil
