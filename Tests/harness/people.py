@@ -18,14 +18,14 @@ from .waiting import PATIENCE, wait_for
 class Chat:
     """A `roost chat` of a new user or a new device. It ends with the `with` block."""
 
-    def __init__(self, roost, folder, name, node, registers=True):
+    def __init__(self, roost, folder, name, node, registers=True, device=None):
         options = ["--register"] if registers else []
         self.output = folder / f"{name}.txt"
         with open(self.output, "wb") as output:
             self.process = subprocess.Popen(
                 [roost, "chat", name, *options, "--password", "correct horse", "--node", node.url],
                 stdin=subprocess.PIPE, stdout=output, stderr=output, bufsize=0,
-                env={**os.environ, "XDG_STATE_HOME": str(folder / name)})
+                env={**os.environ, "XDG_STATE_HOME": str(folder / (device or name))})
 
     def __enter__(self):
         return self

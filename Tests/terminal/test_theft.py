@@ -44,7 +44,7 @@ class Scene:
     def execute(self, device, sql, *values):
         [path] = (self.folder / device).rglob("roost.sqlite")
         with contextlib.closing(sqlite3.connect(path, PATIENCE)) as database, database:
-            database.execute(sql, values)
+            return database.execute(sql, values).fetchall()
 
     def log_in(self, password=FIRST):
         return self.ask("POST sessions", {"name": "alice", "password": password})
@@ -114,6 +114,15 @@ def wait_on_second_device(scene):
     assert "bob: (waiting for this message)" in history(scene, "second")
 
 
+def acknowledge_on_second_device(scene):
+    """A short command can end before its `ack`. The nodes would then keep the message for the next device."""
+    [(stream, number)] = scene.execute("bob", "SELECT origin, originNumber FROM message WHERE author = 'bob'")
+    token = scene.ask("POST sessions", {"name": "bob", "password": FIRST}).json()["token"]
+    with Chat(build.ROOST, scene.folder, "alice", scene.node, registers=False, device="second"):
+        wait_for("the ack", lambda: scene.ask(
+            f"GET messages/alice:{stream}:{number}", token=token).ok().json()["readers"][0]["delivered"])
+
+
 def test_a_message_that_waits_leaves_a_line_in_the_backup(scene):
     wait_on_second_device(scene)
     code = scene.on("second", "recovery", "new", password=LAST).stdout
@@ -126,6 +135,7 @@ def test_a_message_that_waits_leaves_a_line_in_the_backup(scene):
 
 def test_the_author_names_a_waiting_message_that_no_backup_has(scene):
     wait_on_second_device(scene)
+    acknowledge_on_second_device(scene)
     scene.on("third", "recovery", "use", "--remove-others", password=LAST, typed=scene.code)
     with Chat(build.ROOST, scene.folder, "bob", scene.node, registers=False):
         # `roost send` prints no lines, so the next chat must.
