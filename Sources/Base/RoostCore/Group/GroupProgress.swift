@@ -21,7 +21,7 @@ public struct GroupProgress: Hashable, Sendable {
 
     /// All members whose first event is in order, including the reader of this progress.
     public var members: UInt32
-    /// What the members' devices have stored: highest number first, with growing counts.
+    /// What the members' devices have stored: highest number first.
     public var delivered: [Step]
     /// How far members have read. Members who hide it do not count.
     public var read: [Step]
@@ -35,8 +35,7 @@ public struct GroupProgress: Hashable, Sendable {
 
     /// Counts the progress of members.
     /// - Parameters:
-    ///   - delivered: how far each member's devices have stored the stream. Earlier messages count as stored for later
-    ///     members.
+    ///   - delivered: how far each member's devices have stored the stream.
     ///   - read: how far each member has read the stream.
     public init(delivered: [StreamNumber], read: [StreamNumber]) {
         self.init(

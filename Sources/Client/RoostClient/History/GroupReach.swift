@@ -15,6 +15,8 @@ struct GroupReach: Codable, Equatable {
         }
     }
 
+    var lowest: Int64? { runs.first?.lowerBound }
+
     /// Its name among the history's settings.
     static func name(of group: String) -> String { "reach \(group)" }
 

@@ -25,12 +25,17 @@ extension History {
         func ofAll(_ steps: [GroupProgress.Step]) -> StreamNumber {
             steps.filter { $0.members >= progress.members }.map(\.upTo).max() ?? 0
         }
-        try GroupReach(progress).save(of: group, in: self)
+        let reach: GroupReach = GroupReach(progress)
+        try reach.save(of: group, in: self)
         try raise(
-            [group, History.groupOrigin], deliveredUpTo: ofAll(progress.delivered), readUpTo: ofAll(progress.read))
+            [group, History.groupOrigin], deliveredUpTo: ofAll(progress.delivered), readUpTo: ofAll(progress.read),
+            from: reach.lowest ?? .max)
     }
 
-    private func raise(_ stream: StatementArguments, deliveredUpTo: StreamNumber, readUpTo: StreamNumber) throws {
+    /// No tick can rise below `lowest`, and many messages may stay there for good.
+    private func raise(
+        _ stream: StatementArguments, deliveredUpTo: StreamNumber, readUpTo: StreamNumber, from lowest: Int64 = 0
+    ) throws {
         try run(
             """
             INSERT INTO receipt VALUES (?1, ?2, ?3, ?4)
@@ -38,13 +43,13 @@ extension History {
             """, stream + [Int64(remote: deliveredUpTo), Int64(remote: readUpTo)])
         let sql = """
             SELECT id FROM message WHERE hash IS NOT NULL
-            AND conversation = ? AND origin = ? AND status = ? AND originNumber <= ?
+            AND conversation = ? AND origin = ? AND status = ? AND originNumber BETWEEN ? AND ?
             """
-        let sent = [Int64(Message.Status.sent.rawValue), Int64(remote: max(deliveredUpTo, readUpTo))]
-        let delivered = [Int64(Message.Status.delivered.rawValue), Int64(remote: readUpTo)]
+        let sent = [Int64(Message.Status.sent.rawValue), lowest, Int64(remote: max(deliveredUpTo, readUpTo))]
+        let delivered = [Int64(Message.Status.delivered.rawValue), lowest, Int64(remote: readUpTo)]
         var behind = try [sent, delivered].flatMap { try numbers(sql, stream + StatementArguments($0)) }
         let mayEnd: String = " AND (loss = ? OR \(DeletedReaders.hasLoss(.accountDeleted)))"
-        behind += try numbers(sql + mayEnd, stream + [Resends.failed, sent[1], try Resends.storedLoss])
+        behind += try numbers(sql + mayEnd, stream + [Resends.failed, lowest, sent[2], try Resends.storedLoss])
         for id in behind.sorted() { try settle(id) }
     }
 

@@ -113,13 +113,15 @@ extension AccountTable {
     }
 
     /// The progress of all members, according to the member list and the receipts known here. Members who joined later
-    /// have missed nothing from before. An ended membership counts until its end is published, so that authors get the
-    /// event before their ticks rise.
+    /// have missed nothing from before, unless no two members are left from that time: an author's own receipt proves
+    /// nothing. An ended membership counts until its end is published, so that authors get the event before their ticks
+    /// rise.
     func progress(ofMembersOf group: Address, restoration: Restoration?) -> GroupProgress {
         let known = self[group]?.mailbox.receipts.entries ?? [:]
         var delivered: [StreamNumber] = []
         var read: [StreamNumber] = []
         var lost: [NumberRuns] = []
+        var floors: [StreamNumber] = []
         var positions = MemberPositions()
         let members: [Group.Member] = self.list(of: group)?.members ?? []
         let renewal: GroupVersion? = MemberPositions.renewal(of: members) ?? restoration?.groupVersion
@@ -135,6 +137,12 @@ extension AccountTable {
             delivered.append(max(progress?.deliveredUpTo ?? 0, floor))
             read.append(max(progress?.readUpTo ?? 0, floor))
             lost.append(goesOn ? positions.unconfirmed(by: member) : progress?.expired ?? NumberRuns())
+            floors.append(floor)
+        }
+        if let second = floors.sorted().dropFirst().first, let alone = NumberRuns.Run(from: 1, upTo: second),
+            let first = floors.indices.min(by: { floors[$0] < floors[$1] })
+        {
+            for index in lost.indices where index != first { lost[index].insert(alone) }
         }
         return GroupProgress(delivered: delivered, read: read, lost: lost)
     }

@@ -108,6 +108,20 @@ struct GroupReceiptTests {
         #expect(shown(dave).last == "of 3: 1≥2; read 1≥2")
     }
 
+    @Test mutating func `a later member does not count for what only the author has got`() {
+        let alice = watcher(0)
+        edit(.remove(names[1...2].map { Address($0) }), id: 2)
+        writeFour(alice)
+        acknowledge(0, alice, upTo: 6, isReading: true)
+        edit(.add([Address(names[3])]), id: 3)
+        #expect(shown(alice).last == "of 2: 1≥6; read 1≥6")
+        acknowledge(0, alice, upTo: 7)
+        let dave = cluster.connect(names[3], 4, at: 1)
+        cluster.say(.ack(.ofGroup(group, since: 3), upTo: 7), dave)
+        cluster.wait(milliseconds: 1500)
+        #expect(shown(alice).last == "of 2: 2≥7 1≥6; read 1≥6")
+    }
+
     @Test(arguments: 0..<3) mutating func `the counts leave out a removed member only after its event`(node: Int) {
         let alice = watcher(0, at: node)
         writeFour(alice)
