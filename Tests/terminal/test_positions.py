@@ -76,7 +76,7 @@ def test_the_chat_warns_before_it_forwards_what_may_have_a_position(start_cluste
             carol.prints(f"] {name}")
         printed = bob.output.read_text()
         assert [name for name in files if f"#{numbers[name]} goes with its metadata" in printed] == warned
-        assert not list(tmp_path.rglob("forwarded"))
+        assert not list(tmp_path.rglob("forwarded*"))
 
 
 def test_a_script_sends_the_same_bytes_and_is_warned(pair, tmp_path):

@@ -17,8 +17,13 @@ package enum FileExposure {
     private static func copyMayHaveMetadata(_ file: SharedFile, _ client: isolated RoostClient) async -> Bool? {
         guard file.layout.size <= FileCopy.photoBytesMax else { return nil }
         // What a crash leaves there goes with the unused copies.
-        let folder: String = client.copies.appending(path: "forwarded").path
-        defer { client.removeUnusedCopies() }
+        let name: String = "forwarded-\(UUID())"
+        let folder: String = client.copies.appending(path: name).path
+        client.files.inspected.insert(name)
+        defer {
+            client.files.inspected.remove(name)
+            client.removeUnusedCopies()
+        }
         do {
             guard let path = try await FileKeeper.shelf(of: client).save(file, to: .folder(folder)) else { return nil }
             return try await FileTransfers.blocking { () throws(TransferFailure) -> Bool in

@@ -15,6 +15,8 @@ struct FileState {
     var retrying: Task<Void, Never>?
     /// Asks whether the devices that were asked for files can still answer.
     var watching: Task<Void, Never>?
+    /// The folders among the copies in which `FileExposure` reads a file.
+    var inspected: Set<String> = []
     let keeper: FileKeeper = FileKeeper()
     let supplying: Lane = Lane()
     /// Takes the history of another device.

@@ -67,7 +67,7 @@ extension RoostClient {
         let manager = FileManager.default
         guard manager.fileExists(atPath: copies.path) else { return }
         do {
-            let needed = Set(try read { try $0.fileExchange() }.outgoing.map { "\($0.number)" })
+            let needed = files.inspected.union(try read { try $0.fileExchange() }.outgoing.map { "\($0.number)" })
             for name in try manager.contentsOfDirectory(atPath: copies.path) where !needed.contains(name) {
                 try manager.removeItem(at: copies.appending(path: name))
             }
