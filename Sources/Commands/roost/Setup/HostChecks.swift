@@ -102,7 +102,7 @@ struct HostChecks {
         for (key, address) in targets where settings.given[key] != nil {
             guard let (host, port) = HostPort.split(address), port != HostPort.split(settings.listen)?.port,
                 let own = IPAddress(host), own.isLoopback || HostNetwork.addresses.contains(own),
-                await HostNetwork.obstacle(at: address, needsUDP: false) == nil
+                await HostNetwork.refuses(host, port: port)
             else { continue }
             let text: String = "\(key) leads to \(address), where nothing listens. Correct it, or start the proxy."
             findings.append(Finding(.warning, "address", text))
