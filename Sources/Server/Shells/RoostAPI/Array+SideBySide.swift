@@ -1,12 +1,12 @@
 extension Array where Element: Sendable {
-    /// Like `map`, with 16 elements in progress at a time. The first error ends it.
+    /// Like `map`, with `width` elements in progress at a time. The first error ends it.
     func mapSideBySide<Value: Sendable>(
-        _ work: @escaping @Sendable (Element) async throws -> Value
+        width: Int = 16, _ work: @escaping @Sendable (Element) async throws -> Value
     ) async throws -> [Value] {
         try await withThrowingTaskGroup(of: (Int, Value).self) { tasks in
             var results: [(Int, Value)] = []
             for (index, element) in enumerated() {
-                if index >= 16, let result = try await tasks.next() { results.append(result) }
+                if index >= width, let result = try await tasks.next() { results.append(result) }
                 tasks.addTask { (index, try await work(element)) }
             }
             while let result = try await tasks.next() { results.append(result) }

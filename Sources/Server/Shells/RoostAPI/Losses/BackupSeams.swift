@@ -7,6 +7,9 @@ import Synchronization
 /// Makes all that names an account in a restored cluster fit the accounts, before it opens. A backup reads one slot
 /// after the other, so a list or a claim can be newer or older than its account. It can be repeated.
 package final class BackupSeams: Sendable {
+    /// No client waits behind these reads, and many of them share a packet.
+    private static let width: Int = 256
+
     private let groups: GroupAccess
     private let holders: FormerHolders
     private let backupAt: WallTime
@@ -30,12 +33,14 @@ package final class BackupSeams: Sendable {
 
     /// Returns the names that have left a group.
     package func close(in wholes: [Address]) async throws -> [UserName] {
-        try await LostTies(registers: groups.registers).mend(wholes)
-        _ = try await wholes.compactMap(\.user).mapSideBySide { (name: UserName) async throws in
+        let ties: LostTies = LostTies(registers: groups.registers)
+        _ = try await wholes.compactMap(\.user).mapSideBySide(width: Self.width) { (name: UserName) async throws in
+            try await ties.mend(name)
             try await self.unlessDamaged { try await self.mendContacts(of: name) }
             try await self.unlessDamaged { try await self.mendClaims(of: name) }
         }
-        return try await wholes.filter(\.isGroup).mapSideBySide { (group: Address) async throws -> [UserName] in
+        let lists: [Address] = wholes.filter(\.isGroup)
+        return try await lists.mapSideBySide(width: Self.width) { (group: Address) async throws -> [UserName] in
             try await self.unlessDamaged { try await self.mendSeats(in: group) } ?? []
         }.flatMap { $0 }
     }

@@ -12,15 +12,17 @@ package struct LostTies: Sendable {
     }
 
     package func mend(_ wholes: [Address]) async throws {
-        _ = try await wholes.compactMap(\.user).mapSideBySide { (name: UserName) async throws in
-            do {
-                guard let people = try await ledgers.ledger(of: name)?.people, !people.isEmpty,
-                    let account = try await AccountAccess(registers: registers).account(named: name), account.isPerson
-                else { return }
-                for person in people { try await tie(person, to: account) }
-            } catch let denial as Denial where denial == .internalError {
-                // One damaged value must not keep all sign-ups closed. `roost user show` fails on it.
-            }
+        _ = try await wholes.compactMap(\.user).mapSideBySide { try await mend($0) }
+    }
+
+    func mend(_ name: UserName) async throws {
+        do {
+            guard let people = try await ledgers.ledger(of: name)?.people, !people.isEmpty,
+                let account = try await AccountAccess(registers: registers).account(named: name), account.isPerson
+            else { return }
+            for person in people { try await tie(person, to: account) }
+        } catch let denial as Denial where denial == .internalError {
+            // One damaged value must not keep all sign-ups closed. `roost user show` fails on it.
         }
     }
 
