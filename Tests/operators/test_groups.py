@@ -116,8 +116,10 @@ def test_the_end_of_an_account_names_the_members_who_could_not_read_it_yet(node)
     nodes.register(node, "present")
     operate(node, "user", "import", "-", typed="user\nabsent\n")
     make(node, token, "geese", "present", "absent")
-    for words in ("disable", "leaver"), ("delete", "leaver", "--yes"):
-        assert "have no device yet: absent. " in operate(node, "user", *words).stderr
+    update = "import", "-", "--update"
+    for words in (*update, "--dry-run"), update, ("disable", "leaver"), ("delete", "leaver", "--yes"):
+        result = operate(node, "user", *words, typed="user,state\nleaver,disabled\n")
+        assert "have no device yet: absent. " in result.stderr
 
 
 def test_the_pages_of_the_list_have_each_group_once(node):

@@ -98,6 +98,17 @@ def test_a_namesake_gets_nothing_of_an_account(node):
     assert links(report) == {} and stored(node, "dee", "eli", "fay", "gil") == before and works(node, first["eli"])
 
 
+def test_a_row_that_disables_an_account_without_its_address_says_that_it_may_be_a_namesake(node):
+    run("user", "add", "kim", at=node, given=PASSWORD)
+    report, messages = load(node, HEADER + "kim,Kim,kim@example.org,,suspended", "--update")
+    assert changes(report) == [("kim", "state", "active", "disabled")] and "may be another person's" in messages
+
+
+def test_a_plain_import_warns_if_it_completes_an_unused_account_that_may_be_a_namesakes(node):
+    load(node, HEADER + "lou,,,+447700900139")
+    assert "may be another person's" in load(node, HEADER + "lou,,lou@example.org")[1]
+
+
 def test_a_suspended_person_is_disabled_and_returns_only_by_the_option_and_a_cell(node):
     load(node, HEADER + f"gus,Gus,gus@example.org,,,{PASSWORD}\nguy,,,+447700900133")
     suspended = HEADER + "gus,Gus,gus@example.org,+447700900133,Suspended"

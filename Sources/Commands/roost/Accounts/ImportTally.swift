@@ -10,6 +10,7 @@ struct ImportTally {
     private(set) var bad: Int
     /// With `--json`, this takes the place of the links.
     private(set) var report: ImportReport?
+    private(set) var disabled: [String] = []
     private let rows: Int
     private let updates: Bool
     private let isDryRun: Bool
@@ -53,6 +54,7 @@ struct ImportTally {
             Output.warning("row \(entry.number) (\(user.name)): \(result.error?.text ?? "failed")")
         }
         showChanges(result, of: entry)
+        if result.disables { disabled.append(user.name) }
         guard let link = result.link else { return }
         links += 1
         guard report == nil else { return }

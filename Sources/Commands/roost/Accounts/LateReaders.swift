@@ -1,46 +1,66 @@
-import Foundation
 import RoostAPI
 import RoostAdmin
 import RoostConnection
 import RoostOperator
 
-/// The members of a person's groups who have no device. Only that person's devices can give them what was written.
+/// The members of an author's groups who have no device. Only the author's devices can give them what was written.
 struct LateReaders: Sendable {
+    private let authors: [String]
+    private let node: NodeOption
     /// The check must not hold up a command for long.
-    private static let namesMax: Int = 200
+    private let deadline: ContinuousClock.Instant = .now + .seconds(10)
 
-    let name: String
-    let node: NodeOption
+    init(of authors: [String], node: NodeOption) { (self.authors, self.node) = (authors, node) }
 
     /// A failure of the check does not fail the command.
     func warn() async {
+        guard !authors.isEmpty else { return }
         do {
-            let late: [String] = try await withTimeout(.seconds(10)) { try await find() } ?? []
-            guard !late.isEmpty else { return }
-            Output.warning(
-                "These members of \(name)'s groups have no device yet: \(late.joined(separator: ", ")). They can read "
-                    + "what \(name) wrote there only if they log in while a device of \(name) can connect.")
+            try await warnOfEach()
         } catch {
-            return
+            Output.warning(
+                "The search for members who have no device yet has stopped: \(error). They can read an author's group "
+                    + "messages only if they log in while that author can. See roost user list --never-logged-in")
         }
     }
 
-    private func find() async throws -> [String] {
-        let resources: NodeResources = try await node.find().access.resources
-        func get<Answer: Decodable>(_ path: String) async throws -> Answer {
-            try JSONDecoder().decode(Answer.self, from: Data(try await resources.get("/admin/v1/\(path)")))
+    private func warnOfEach() async throws {
+        let admin: NodeResources = try await node.find().access.resources(answerSeconds: 10)
+        var lacksDevice: [String: Bool] = [:]
+        for author in authors {
+            var members: Set<String> = []
+            let page: GroupDirectory.Page? = try await find("groups?member=\(author)", at: admin)
+            for listed in page?.groups ?? [] {
+                let group: GroupAnswer? = try await find("group?group=\(listed.group)", at: admin)
+                members.formUnion(group?.members.map(\.user) ?? [])
+            }
+            var late: [String] = []
+            // Also after a failure.
+            defer { warn(of: late, whoNeed: author) }
+            for member in members.subtracting([author]).sorted() {
+                if lacksDevice[member] == nil {
+                    let user: UserAnswer? = try await find("user?user=\(member)", at: admin)
+                    lacksDevice[member] = user?.state == "active" && user?.devices.isEmpty == true
+                }
+                if lacksDevice[member] == true { late.append(member) }
+            }
         }
-        let page: GroupDirectory.Page = try await get("groups?member=\(name)")
-        var members: Set<String> = []
-        for listed in page.groups where members.count < Self.namesMax {
-            let group: GroupAnswer = try await get("group?group=\(listed.group)")
-            members.formUnion(group.members.map(\.user))
+    }
+
+    private func warn(of late: [String], whoNeed author: String) {
+        guard !late.isEmpty else { return }
+        Output.warning(
+            "These members of \(author)'s groups have no device yet: \(late.joined(separator: ", ")). They can read "
+                + "what \(author) wrote there only if they log in while a device of \(author) can connect.")
+    }
+
+    /// `nil` if it does not exist, or if the node runs release 0.7.
+    private func find<Answer: Decodable>(_ path: String, at admin: NodeResources) async throws -> Answer? {
+        guard .now < deadline else { throw Refused("it took too long") }
+        do {
+            return try await admin.get("/admin/v1/\(path)", as: Answer.self)
+        } catch ClientError.refused(_, status: 404, _, _) {
+            return nil
         }
-        var late: [String] = []
-        for member in members.subtracting([name]).sorted().prefix(Self.namesMax) {
-            let user: UserAnswer = try await get("user?user=\(member)")
-            if user.state == "active", user.devices.isEmpty { late.append(member) }
-        }
-        return late
     }
 }

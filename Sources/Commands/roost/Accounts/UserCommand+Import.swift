@@ -119,6 +119,7 @@ extension UserCommand {
             tally.finish()
             // Also after a failure, because the report has the links.
             if let report = tally.report { try printJSON(report) }
+            await LateReaders(of: tally.disabled, node: node).warn()
             if let failure { throw failure }
         }
     }

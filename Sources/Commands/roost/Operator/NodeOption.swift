@@ -160,6 +160,10 @@ struct NodeOption: ParsableArguments {
 }
 
 extension NodeResources {
+    func get<Answer: Decodable>(_ path: String, as: Answer.Type) async throws -> Answer {
+        try JSONDecoder().decode(Answer.self, from: Data(try await get(path)))
+    }
+
     /// Posts a value as JSON. Throws if the status is an error.
     func post(_ path: String, _ value: some Encodable) async throws -> [UInt8] {
         let answer = try await request(.POST, path, json: Array(try JSONEncoder().encode(value)))

@@ -90,7 +90,7 @@ extension UserCommand {
 
         func run() async throws {
             try await user.act(.disable)
-            await LateReaders(name: user.name, node: user.node).warn()
+            await LateReaders(of: [user.name], node: user.node).warn()
         }
     }
 
@@ -119,7 +119,7 @@ extension UserCommand {
         var yes = false
 
         func run() async throws {
-            await LateReaders(name: user.name, node: user.node).warn()
+            await LateReaders(of: [user.name], node: user.node).warn()
             if !yes { try user.confirm("Delete \(user.name) for good?") }
             try await user.act(.delete)
         }

@@ -51,7 +51,7 @@ struct FeatureChecks {
     {
         do {
             let resources: NodeResources = try await node.find().access.resources(answerSeconds: 5)
-            return judge(try JSONDecoder().decode(Answer.self, from: Data(try await resources.get(path))))
+            return judge(try await resources.get(path, as: Answer.self))
         } catch ClientError.refused(_, status: 404, _, _) {
             // The node has an older release.
             return []

@@ -15,7 +15,7 @@ extension Overview {
     static func fetch(through access: OperatorAccess) async throws -> Overview {
         let resources: NodeResources = access.resources(answerSeconds: answerSeconds)
         do {
-            return try JSONDecoder().decode(Overview.self, from: Data(try await resources.get("/admin/v1/overview")))
+            return try await resources.get("/admin/v1/overview", as: Overview.self)
         } catch ClientError.refused(_, status: 404, _, _) {
             throw Refused("\(access.address) has no overview. Ask the admin port of a node with release 0.6 or later.")
         } catch ClientError.unreachable(let url, let reason) {

@@ -33,6 +33,9 @@ public struct AccountImport: Sendable {
         public var note: String?
         /// `true` in a plan where the update would give a link.
         public var getsLink: Bool?
+
+        /// Whether the row disables an account that was active.
+        public var disables: Bool { changes?.contains(AccountImport.disabling) == true }
     }
 
     /// The answer to a request.
@@ -132,6 +135,7 @@ public struct AccountImport: Sendable {
             // Nothing else is corrected, so no other cell can keep the account open.
             guard account.state == .active else { return nil }
             outcome.changes = [Self.disabling]
+            if batch.samePeople != true { outcome.note = row.doubt(about: account, "The row disables it all the same") }
             if mode == .update { try await access.change(row.name, .setDisabled(true)) }
             return nil
         }
@@ -178,8 +182,11 @@ public struct AccountImport: Sendable {
         if let existing {
             try row.requireAgreement(with: existing)
             guard existing.awaitsLink else {
-                outcome.note = row.doubt(about: existing)
+                outcome.note = row.doubt(about: existing, "It is unchanged, and the row got no link")
                 return existing
+            }
+            if mode == .create, outcome.result != .created, !existing.taken.isEmpty {
+                outcome.note = row.doubt(about: existing, "Nobody has used it, and it gets the row's address or number")
             }
         }
         var account: Account = existing ?? Account(name: row.name, password: .imported(random: random.randomBytes(16)))

@@ -13,6 +13,8 @@ struct ImportRow: Sendable {
         let disabled: Bool?
     }
 
+    private static let unproven: String = "shares no address or number with this row"
+
     let name: UserName
     let password: Password?
     let displayName: DisplayName
@@ -47,11 +49,12 @@ struct ImportRow: Sendable {
         }
     }
 
-    /// Somebody else may have signed up under the name. Release 0.7 takes such a row, so it is no bad one.
-    func doubt(about account: Account) -> String? {
+    /// Somebody else may have signed up under the name. The row is no bad one: release 0.7 takes it, and a leaver
+    /// without an address must be disabled.
+    func doubt(about account: Account, _ effect: String) -> String? {
         guard !handles.isEmpty, !handles.contains(where: { account.handle($0.kind) == $0 }) else { return nil }
-        return "an account with this name exists and shares no address or number with this row, so it may be another "
-            + "person's. It is unchanged, and the row got no link: see roost user show \(name)"
+        return "an account with this name exists and \(Self.unproven), so it may be another person's. \(effect): "
+            + "see roost user show \(name)"
     }
 
     /// Throws unless the row may correct the account. A display name proves nothing, because namesakes share it too.
@@ -70,10 +73,9 @@ struct ImportRow: Sendable {
             guard own == handle else { throw doubt("has \(own.text)", "--\(handle.kind) \(handle.kind.placeholder)") }
             return
         }
-        let reason: String = "shares no address or number with this row"
-        if enabling { throw doubt(reason, "--enable") }
+        if enabling { throw doubt(Self.unproven, "--enable") }
         if let handle = handles.first, !isDisabled, account.state == .active, !account.password.isImported {
-            throw doubt(reason, "--\(handle.kind) \(handle.kind.placeholder)")
+            throw doubt(Self.unproven, "--\(handle.kind) \(handle.kind.placeholder)")
         }
     }
 
