@@ -5,8 +5,8 @@ import re
 import shutil
 
 from harness import network
-from harness.nodes import register
-from harness.operating import finish
+from harness.nodes import Cluster, register
+from harness.operating import admin_port, finish
 from harness.waiting import wait_for
 from media.stored import upload
 
@@ -104,11 +104,16 @@ def test_the_check_of_the_settings_names_files_that_were_not_moved(roost, start_
     assert "more than its disk has" in finish(roost, "config", "check", "--free-bytes-min", "900T", settings).stderr
 
 
-def test_doctor_names_a_setting_that_leads_to_a_former_port(roost, start_cluster, tmp_path):
+def test_doctor_follows_the_settings_that_send_people_to_the_cluster(roost, start_cluster, tmp_path):
     [node] = start_cluster(1, slots=8).nodes
     address, settings = node.url.removeprefix("http://"), tmp_path / "roost.yaml"
-    with network.free_ports() as former:
-        for url, is_named in (f"http://127.0.0.1:{former}", True), (node.url, False):
-            settings.write_text(f"data: {node.folder / 'data'}\nlisten: {address}\npublic-url: {url}\n")
-            findings = finish(roost, "doctor", "--config", settings, code=None).stdout
-            assert ("public-url leads to" in findings) == is_named, findings
+    with network.free_ports() as former, network.free_ports() as port, Cluster(roost, 1, port, slots=8) as other:
+        for setting, text in [
+            (f"public-url: {node.url}", f"{node.url} leads to this cluster"),
+            (f"public-url: http://127.0.0.1:{former}", "Connection refused"),
+            (f"public-url: https://{address}", "the TLS handshake failed"),
+            (f"public-url: http://127.0.0.1:{admin_port(node)}", "it is no client port"),
+            (f"client-advertise: 127.0.0.1:{port}", f"{other.nodes[0].url}: no node of this cluster"),
+        ]:
+            settings.write_text(f"data: {node.folder / 'data'}\nlisten: {address}\n{setting}\n")
+            assert text in finish(roost, "doctor", "--config", settings, code=None).stdout

@@ -74,8 +74,7 @@ struct HostChecks {
 
     private func ports() async -> [Finding] {
         if await service.isRunning() {
-            let text: String = "the node answers on its admin port. Not checked: access from outside"
-            return [Finding(.ok, "ports", text)] + (await deadEnds())
+            return [Finding(.ok, "ports", "the node answers on its admin port. Not checked: access from outside")]
         }
         let all: [(key: String, address: String)] = [
             ("listen", settings.listen), ("http-listen", settings.acme.httpListen),
@@ -90,24 +89,6 @@ struct HostChecks {
             findings.append(Finding(.failed, "ports", "cannot listen on \(address): \(reason). Free it, or \(advice)."))
         }
         return findings.isEmpty ? [Finding(.ok, "ports", "\(NameList.text(wanted.map(\.address))) are free")] : findings
-    }
-
-    /// The settings that send people to a port of this host on which no program listens.
-    private func deadEnds() async -> [Finding] {
-        let targets: [(key: String, address: String)] = [
-            ("client-advertise", settings.clientAdvertise),
-            ("public-url", HostPort.join(settings.publicHost, settings.publicPort)),
-        ]
-        var findings: [Finding] = []
-        for (key, address) in targets where settings.given[key] != nil {
-            guard let (host, port) = HostPort.split(address), port != HostPort.split(settings.listen)?.port,
-                let own = IPAddress(host), own.isLoopback || HostNetwork.addresses.contains(own),
-                await HostNetwork.refuses(host, port: port)
-            else { continue }
-            let text: String = "\(key) leads to \(address), where nothing listens. Correct it, or start the proxy."
-            findings.append(Finding(.warning, "address", text))
-        }
-        return findings
     }
 
     private func authority() async -> [Finding] {

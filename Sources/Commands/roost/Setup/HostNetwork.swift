@@ -52,15 +52,4 @@ enum HostNetwork {
             return "\(error)"
         }
     }
-
-    /// Whether nothing listens at an address of this host. Binding it would need root for a low port.
-    static func refuses(_ host: String, port: Int) async -> Bool {
-        do {
-            try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(.seconds(2))
-                .connect(to: try SocketAddress(ipAddress: host, port: port)).get().close().get()
-            return false
-        } catch {
-            return (error as? IOError)?.errnoCode == ECONNREFUSED
-        }
-    }
 }
