@@ -109,6 +109,15 @@ def test_a_plain_import_warns_if_it_completes_an_unused_account_that_may_be_a_na
     assert "may be another person's" in load(node, HEADER + "lou,,lou@example.org")[1]
 
 
+def test_an_update_names_the_account_of_a_leaver_whom_the_directory_has_renamed(node):
+    load(node, HEADER + "mo,Mo Ode,mo@example.org\npia,Pia,pia@example.org")
+    sheet = HEADER + "zz-mo,Mo Ode,zz-mo@example.org,,suspended\npia.l,,pia@example.org,,suspended"
+    for words in ["--dry-run"], []:
+        messages = load(node, sheet, "--update", *words, code=1)[1]
+        assert "roost user disable mo\n" in messages and "roost user disable pia\n" in messages
+        assert "have no row, and stay active" in messages
+
+
 def test_a_suspended_person_is_disabled_and_returns_only_by_the_option_and_a_cell(node):
     load(node, HEADER + f"gus,Gus,gus@example.org,,,{PASSWORD}\nguy,,,+447700900133")
     suspended = HEADER + "gus,Gus,gus@example.org,+447700900133,Suspended"

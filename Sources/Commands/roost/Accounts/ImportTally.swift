@@ -11,6 +11,8 @@ struct ImportTally {
     /// With `--json`, this takes the place of the links.
     private(set) var report: ImportReport?
     private(set) var disabled: [String] = []
+    /// The rows of an update that disable, and are new or bad.
+    private(set) var missed: [UserSheet.Entry] = []
     private let rows: Int
     private let updates: Bool
     private let isDryRun: Bool
@@ -32,10 +34,13 @@ struct ImportTally {
     }
 
     mutating func note(_ text: String, about entry: UserSheet.Entry) {
+        note("row \(entry.number) (\(entry.user.name)): \(text)")
+    }
+
+    mutating func note(_ text: String) {
         clearProgress()
-        let note: String = "row \(entry.number) (\(entry.user.name)): \(text)"
-        Output.warning(note)
-        report?.notes.append(note)
+        Output.warning(text)
+        report?.notes.append(text)
     }
 
     mutating func add(_ result: AccountImport.Outcome, of entry: UserSheet.Entry) {
@@ -54,6 +59,7 @@ struct ImportTally {
             Output.warning("row \(entry.number) (\(user.name)): \(result.error?.text ?? "failed")")
         }
         showChanges(result, of: entry)
+        if updates, user.disabled, [.created, .failed].contains(result.result) { missed.append(entry) }
         if result.disables { disabled.append(user.name) }
         guard let link = result.link else { return }
         links += 1

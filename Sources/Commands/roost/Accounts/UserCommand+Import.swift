@@ -117,6 +117,9 @@ extension UserCommand {
                 failure = error
             }
             tally.finish()
+            for text in await MissedLeavers(rows: tally.missed, sheet: sheet).notes(asking: resources) {
+                tally.note(text)
+            }
             // Also after a failure, because the report has the links.
             if let report = tally.report { try printJSON(report) }
             await LateReaders(of: tally.disabled, node: node).warn()

@@ -22,16 +22,22 @@ struct UserSelection: ParsableArguments {
         let resources: NodeResources = try await node.find().access.resources
         let query: String = search.trimmingCharacters(in: .whitespaces).utf8.map { String(format: "%%%02X", $0) }
             .joined()
+        let users: [ListedAccount] = try await resources.accounts("&search=\(query)\(withLogins ? "&logins=yes" : "")")
+        await RegionRemarks(node: node).printScope()
+        return users
+    }
+}
+
+extension NodeResources {
+    /// All pages of an admin port's list, by name.
+    func accounts(_ query: String = "") async throws -> [ListedAccount] {
         var users: [ListedAccount] = []
         var next: Int? = 0
         while let cursor = next {
-            let path: String = "/admin/v1/users?cursor=\(cursor)&search=\(query)\(withLogins ? "&logins=yes" : "")"
-            let body: [UInt8] = try await resources.get(path)
-            let page = try JSONDecoder().decode(AccountDirectory.Page.self, from: Data(body))
+            let page = try await get("/admin/v1/users?cursor=\(cursor)\(query)", as: AccountDirectory.Page.self)
             users += page.users
             next = page.next
         }
-        await RegionRemarks(node: node).printScope()
         return users.sorted { $0.user < $1.user }
     }
 }
