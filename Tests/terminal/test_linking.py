@@ -54,6 +54,6 @@ def test_an_own_device_without_a_prekey_holds_back_only_notes_to_oneself(start_c
     bob.enter(command)
     bob.prints("is linked")
     bob.enter("/to bob", "a note")
-    bob.prints("bob has no keys yet")
+    bob.prints("your other device has no keys yet")
     bob.enter("/to alice", "still here")
     alice.prints("still here")

@@ -160,6 +160,24 @@ def test_a_script_hears_of_the_lost_message_of_another_device(service):
     assert '"Orphan"' in event and '"restored"' in event
 
 
+def test_nothing_waits_for_a_device_whose_login_was_lost(service):
+    login = "--password", PASSWORD, "--node", service.nodes[0].url
+    ada, bob = (Terminal(service, name, "--register", *login) for name in ("ada", "bob"))
+    for terminal in ada, bob:
+        terminal.see("connected to")
+    write(bob, "ada", "Hello", ada)
+    save(service)
+    tablet = Terminal(service, "bob-tablet", *login)
+    bob.enter(tablet.see("/add-device .*")[0])
+    tablet.see("this device is linked")
+    write(ada, "bob", "Lost time", bob, tablet)
+    tablet.leave()
+    restore(service)
+    write(ada, "bob", "Afterwards", bob)
+    write(bob, "ada", "Answer", ada)
+    bob.wait_for("an empty outbox", lambda: not service.execute("bob", "SELECT id FROM outbox"), 0.1)
+
+
 def test_the_message_of_a_device_from_the_lost_time_is_marked(service):
     ada, bob, _ = meet(service)
     save(service)

@@ -22,6 +22,9 @@ struct TrustQuestions {
     }
 
     static func explain(_ notice: RoostClient.Notice, _ session: EncryptedSession?) -> String {
+        if case .hasNoKeys(let user) = notice, user == session?.user.text {
+            return "your other device has no keys yet: what goes only to it waits until it has connected, or is removed"
+        }
         if case .devicesDiffer(let user) = notice, let name = UserName(user),
             let undoesRemoval = session?.forkUndoesRemoval(of: name)
         {

@@ -44,9 +44,11 @@ struct Draft: Equatable, Sendable {
 
     /// Whether it is for the whole conversation, not for single devices.
     var isComposed: Bool { only == nil && slots == nil }
-    /// Whether it waits for a reader's first prekey. The list of blocks goes again after each restore, which needs it.
+    /// Whether it waits for a reader's first prekey. The lists of blocks and of what has arrived serve only after a
+    /// restore, which may have lost that reader's login.
     var isWorthWaiting: Bool {
         if isControl, case .blocks = Content(content.bytes) { return false }
+        if isControl, case .received = Content(content.bytes) { return false }
         return isComposed
     }
     var isQuestion: Bool { if isControl, case .resend = Content(content.bytes) { true } else { false } }

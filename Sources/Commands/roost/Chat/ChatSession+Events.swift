@@ -147,6 +147,8 @@ extension ChatSession {
             note("/safety \(user). If it is the same number: /verify \(user)")
         } else if let user = await client.user, notice == .devicesDiffer(user: user) {
             note("to go on: /trust \(user). Then check your /devices")
+        } else if let user = await client.user, notice == .hasNoKeys(user: user) {
+            note("/devices lists it, and /remove-device removes it")
         } else if let advice {
             note(advice)
         }
