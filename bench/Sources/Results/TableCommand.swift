@@ -51,7 +51,9 @@ struct TableCommand: AsyncParsableCommand {
         for run in runs {
             lines.append("| \(run.row.what) | \(run.row.result) |" + (isOneBuild ? "" : " \(run.commit ?? "–") |"))
         }
-        let machines = Set(runs.map { "\($0.machine.cores) cores of \($0.machine.cpu)" }).sorted()
+        // Some hosts add the clock rate to the name of the processor.
+        let names: [String] = runs.map { "\($0.machine.cores) cores of \($0.machine.cpu)" }
+        let machines: [String] = Set(names.map { $0.components(separatedBy: " @")[0] }).sorted()
         return lines.joined(separator: "\n") + "\n\nOn " + machines.joined(separator: "; ")
             + ". The commands are in `bench/results`.\n"
     }
