@@ -17,42 +17,50 @@ struct AddressChecks {
     let names: NameLookup
     let node: NodeOption
 
-    func run() async throws -> [Finding] {
-        let own: HTTPAnswer = try await node.find().access.resources.request(.GET, "/readyz")
-        guard let cluster = try JSONDecoder().decode(Readiness.self, from: Data(own.body)).cluster else { return [] }
+    func run() async -> [Finding] {
         let scheme: String = settings.publicURL.hasPrefix("https://") ? "https" : "http"
-        let targets: [(key: String, address: String)] = [
-            ("public-url", HostPort.join(settings.publicHost, settings.publicPort)),
-            ("client-advertise", settings.clientAdvertise),
+        let targets: [(key: String, host: String?, address: String)] = [
+            ("public-url", settings.publicHost, HostPort.join(settings.publicHost, settings.publicPort)),
+            ("client-advertise", HostPort.split(settings.clientAdvertise)?.host, settings.clientAdvertise),
         ]
-        var (findings, seen): ([Finding], Set<NodeAddress>) = ([], [])
-        for (key, text) in targets where settings.given[key] != nil {
-            let address: NodeAddress = try NodeAddress("\(scheme)://\(text)")
-            // The checks of the DNS and of the certificate cover a name that the node serves itself.
-            guard IPAddress(address.host) != nil || !settings.servesHTTPS && names.server == nil,
-                seen.insert(address).inserted
-            else { continue }
-            guard let flaw = await flaw(of: address, for: cluster) else {
-                findings.append(Finding(.ok, "address", "\(address) leads to this cluster"))
-                continue
-            }
-            let advice: String = "Correct it or the proxy, or try it from another host."
-            findings.append(Finding(.warning, "address", "\(key) leads to \(address): \(flaw). \(advice)"))
+        var (findings, seen): ([Finding], Set<String>) = ([], [])
+        for (key, host, address) in targets where settings.given[key] != nil && seen.insert(address).inserted {
+            // A host often cannot reach its own public name, and a client cannot use another name server.
+            let isTried: Bool = host.flatMap { IPAddress($0) } != nil || !settings.servesHTTPS && names.server == nil
+            if isTried { findings += await follow(key, to: "\(scheme)://\(address)") }
         }
         return findings
+    }
+
+    private func follow(_ key: String, to url: String) async -> [Finding] {
+        do {
+            guard let cluster = try await readiness(of: try await node.find().access.resources).cluster else {
+                return []
+            }
+            guard let flaw = await flaw(of: try NodeAddress(url), for: cluster) else {
+                return [Finding(.ok, "address", "\(url) leads to this cluster")]
+            }
+            let advice: String = "Correct it or the proxy, or try it from another host."
+            return [Finding(.warning, "address", "\(key) leads to \(url): \(flaw). \(advice)")]
+        } catch {
+            return [Finding(.warning, "address", "Not checked: \(key). \(error)")]
+        }
+    }
+
+    private func readiness(of resources: NodeResources) async throws -> Readiness {
+        try JSONDecoder().decode(Readiness.self, from: Data(try await resources.request(.GET, "/readyz").body))
     }
 
     private func flaw(of address: NodeAddress, for cluster: String) async -> String? {
         var resources: NodeResources = NodeResources(address)
         resources.answerSeconds = 5
         do {
-            let answer: HTTPAnswer = try await resources.request(.GET, "/readyz")
-            let found: Readiness = try JSONDecoder().decode(Readiness.self, from: Data(answer.body))
+            let found: Readiness = try await readiness(of: resources)
             guard found.cluster == cluster || found.regions?.contains(cluster) == true else {
                 return "no node of this cluster answers there"
             }
-            // Only the admin port lacks this route.
-            let isClientPort: Bool = try await resources.request(.GET, "/v1/openapi.json").status == 200
+            // Only the admin port asks for a token there.
+            let isClientPort: Bool = try await resources.request(.GET, "/v1/clusters").status != 401
             return isClientPort ? nil : "it is no client port"
         } catch ClientError.unreachable(_, let reason) {
             return reason

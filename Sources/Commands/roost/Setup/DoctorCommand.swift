@@ -40,7 +40,7 @@ struct DoctorCommand: AsyncParsableCommand {
         let service = NodeService(files: files, data: settings.dataDirectory)
         findings += CertificateNames(settings)?.findings ?? []
         if !settings.servesHTTPS, settings.publicURL.hasPrefix("https://") {
-            findings.append(Finding(.ok, "domain", "HTTPS is left to a proxy. Not checked: its other names"))
+            findings.append(Finding(.ok, "domain", "HTTPS is left to a proxy. Not checked: its certificate's names"))
         }
         findings += await HostChecks(settings: settings, names: host.names, service: service).run()
         if !findings.contains(where: { $0.check == "clock" }), service.isClockSynchronized == nil {
@@ -63,7 +63,7 @@ struct DoctorCommand: AsyncParsableCommand {
                 let text: String = "\(path) has changed since the node's start. Restart it, and run this again."
                 findings.append(Finding(.warning, "restart", text))
             }
-            findings += try await AddressChecks(settings: settings, names: host.names, node: node).run()
+            findings += await AddressChecks(settings: settings, names: host.names, node: node).run()
             var page: StatusPage = try await StatusCommand.page(of: node)
             if files.isStandard { page.suffix = "" }
             let overview: OverviewChecks = await OverviewChecks(node: node)
