@@ -39,8 +39,8 @@ package final class BackupSeams: Sendable {
             try await self.unlessDamaged { try await self.mendContacts(of: name) }
             try await self.unlessDamaged { try await self.mendClaims(of: name) }
         }
-        let lists: [Address] = wholes.filter(\.isGroup)
-        return try await lists.mapSideBySide(width: Self.width) { (group: Address) async throws -> [UserName] in
+        // Fewer at once, because many groups may change one member's list.
+        return try await wholes.filter(\.isGroup).mapSideBySide { (group: Address) async throws -> [UserName] in
             try await self.unlessDamaged { try await self.mendSeats(in: group) } ?? []
         }.flatMap { $0 }
     }
