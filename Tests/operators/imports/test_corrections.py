@@ -112,10 +112,24 @@ def test_a_plain_import_warns_if_it_completes_an_unused_account_that_may_be_a_na
 def test_an_update_names_the_account_of_a_leaver_whom_the_directory_has_renamed(node):
     load(node, HEADER + "mo,Mo Ode,mo@example.org\npia,Pia,pia@example.org")
     sheet = HEADER + "zz-mo,Mo Ode,zz-mo@example.org,,suspended\npia.l,,pia@example.org,,suspended"
-    for words in ["--dry-run"], []:
+    for words in ["--dry-run"], [], []:
         messages = load(node, sheet, "--update", *words, code=1)[1]
         assert "roost user disable mo\n" in messages and "roost user disable pia\n" in messages
-        assert "have no row, and stay active" in messages
+        assert "have no good row, and stay active" in messages
+
+
+def test_an_update_names_the_first_account_of_somebody_whose_name_follows_a_new_address(node):
+    sheet = "display name,email,state\nTim Ek,{}@example.org,{}"
+    load(node, sheet.format("tim", "active"))
+    for state in "active", "suspended":
+        assert "roost user disable tim\n" in load(node, sheet.format("tim.ek", state), "--update")[1]
+    assert wait_for("the entry", lambda: recorded(node, "disabled=tim.ek"))
+
+
+def test_an_update_names_the_account_of_a_leaver_whose_name_a_newcomer_has(node):
+    load(node, HEADER + f"wkay,Will Kay,will@example.org,,,{PASSWORD}")
+    messages = load(node, HEADER + "wkay_old,Will Kay,,,suspended\nwkay,Wendy Kay", "--update")[1]
+    assert "roost user disable wkay\n" in messages
 
 
 def test_a_suspended_person_is_disabled_and_returns_only_by_the_option_and_a_cell(node):

@@ -11,8 +11,7 @@ struct ImportTally {
     /// With `--json`, this takes the place of the links.
     private(set) var report: ImportReport?
     private(set) var disabled: [String] = []
-    /// The rows of an update that disable, and are new or bad.
-    private(set) var missed: [UserSheet.Entry] = []
+    private(set) var renamed: RenamedPeople = RenamedPeople()
     private let rows: Int
     private let updates: Bool
     private let isDryRun: Bool
@@ -59,7 +58,7 @@ struct ImportTally {
             Output.warning("row \(entry.number) (\(user.name)): \(result.error?.text ?? "failed")")
         }
         showChanges(result, of: entry)
-        if updates, user.disabled, [.created, .failed].contains(result.result) { missed.append(entry) }
+        if updates { renamed.add(result, of: entry) }
         if result.disables { disabled.append(user.name) }
         guard let link = result.link else { return }
         links += 1

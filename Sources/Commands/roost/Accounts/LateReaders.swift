@@ -15,19 +15,19 @@ struct LateReaders: Sendable {
     /// A failure of the check does not fail the command.
     func warn() async {
         guard !authors.isEmpty else { return }
+        var rest: ArraySlice<String> = authors[...]
         do {
-            try await warnOfEach()
+            try await warn(ofEach: &rest)
         } catch {
-            Output.warning(
-                "The search for members who have no device yet has stopped: \(error). They can read an author's group "
-                    + "messages only if they log in while that author can. See roost user list --never-logged-in")
+            let names: String = rest.prefix(20).joined(separator: ", ") + (rest.count > 20 ? ", …" : "")
+            Output.warning("Not checked: whether the groups of \(names) have members without a device (\(error)).")
         }
     }
 
-    private func warnOfEach() async throws {
+    private func warn(ofEach rest: inout ArraySlice<String>) async throws {
         let admin: NodeResources = try await node.find().access.resources(answerSeconds: 10)
         var lacksDevice: [String: Bool] = [:]
-        for author in authors {
+        while let author = rest.first {
             var members: Set<String> = []
             let page: GroupDirectory.Page? = try await find("groups?member=\(author)", at: admin)
             for listed in page?.groups ?? [] {
@@ -44,6 +44,7 @@ struct LateReaders: Sendable {
                 }
                 if lacksDevice[member] == true { late.append(member) }
             }
+            rest.removeFirst()
         }
     }
 

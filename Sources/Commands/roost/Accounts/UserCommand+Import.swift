@@ -117,9 +117,7 @@ extension UserCommand {
                 failure = error
             }
             tally.finish()
-            for text in await MissedLeavers(rows: tally.missed, sheet: sheet).notes(asking: resources) {
-                tally.note(text)
-            }
+            for text in await tally.renamed.notes(on: sheet, asking: node) { tally.note(text) }
             // Also after a failure, because the report has the links.
             if let report = tally.report { try printJSON(report) }
             await LateReaders(of: tally.disabled, node: node).warn()

@@ -27,7 +27,7 @@ public struct AuditEntry: Codable, Equatable, Sendable {
     private static let fields: [String] = [
         "action", "verb", "user", "name", "withoutPassword", "node", "with", "bytesPerSecond", "version", "expect",
         "slots", "mode", "usersInvite", "uses", "lifetimeS", "groups", "from", "about", "all", "ids",
-        "samePeople", "enable",
+        "samePeople", "enable", "disabled",
         "users", "overS", "noticeS", "force", "readOnly", "stayS", "replace", "address", "ownName", "dropHandles",
         "dropNames",
         "region", "into",
@@ -62,7 +62,10 @@ public struct AuditEntry: Codable, Equatable, Sendable {
 
     private static func details(of body: Data) -> String {
         do {
-            let object = try JSONSerialization.jsonObject(with: body) as? [String: Any]
+            var object = try JSONSerialization.jsonObject(with: body) as? [String: Any]
+            // After a restore, an operator repeats an import's suspensions from the log.
+            let leavers = (object?["users"] as? [[String: Any]])?.filter { $0["disabled"] as? Bool == true } ?? []
+            object?["disabled"] = leavers.isEmpty ? nil : leavers
             // Otherwise the greeting `Eve uses=1` would pass for a field.
             let values: [String] = fields.compactMap { name in
                 object?[name].map { "\(name)=\(text(of: $0).replacingOccurrences(of: "=", with: "%3D"))" }
