@@ -118,12 +118,25 @@ def test_an_update_names_the_account_of_a_leaver_whom_the_directory_has_renamed(
         assert "have no good row, and stay active" in messages
 
 
+def test_each_update_with_a_leaver_lists_the_active_accounts_without_a_row(node):
+    load(node, HEADER + "aaron,Aaron Wu")
+    sheet = HEADER + "zz.aaron,LEFT Aaron Wu,,,suspended"
+    load(node, sheet)
+    assert "stay active: aaron" in load(node, sheet, "--update")[1]
+
+
 def test_an_update_names_the_first_account_of_somebody_whose_name_follows_a_new_address(node):
     sheet = "display name,email,state\nTim Ek,{}@example.org,{}"
     load(node, sheet.format("tim", "active"))
     for state in "active", "suspended":
         assert "roost user disable tim\n" in load(node, sheet.format("tim.ek", state), "--update")[1]
     assert wait_for("the entry", lambda: recorded(node, "disabled=tim.ek"))
+
+
+def test_an_update_names_the_account_that_has_the_number_of_a_new_one(node):
+    load(node, HEADER + "uma,Uma Ek,uma@example.org,+447700900138")
+    messages = load(node, HEADER + "uma.berg,Uma Berg,uma.berg@example.org,+447700900138", "--update")[1]
+    assert "roost user disable uma\n" in messages
 
 
 def test_an_update_names_the_account_of_a_leaver_whose_name_a_newcomer_has(node):

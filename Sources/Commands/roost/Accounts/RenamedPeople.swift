@@ -7,16 +7,13 @@ import RoostOperator
 struct RenamedPeople {
     private static let namesMax: Int = 20
 
-    /// Those of leavers and of new accounts.
-    private var rows: [UserSheet.Entry] = []
-    /// How many rows of leavers are new or bad.
-    private var unknown: Int = 0
+    /// The numbers of the rows of leavers and of new accounts. A row that was sent may lack its taken mobile number.
+    private var rows: Set<Int> = []
     /// By the display name that a row has replaced: the name may have gone to a newcomer.
     private var reused: [String: Set<String>] = [:]
 
     mutating func add(_ result: AccountImport.Outcome, of entry: UserSheet.Entry) {
-        if entry.user.disabled || result.result == .created { rows.append(entry) }
-        if entry.user.disabled, result.result != .exists { unknown += 1 }
+        if entry.user.disabled || result.result == .created { rows.insert(entry.number) }
         for change in result.changes ?? [] where change.field == "displayName" {
             reused[change.from.lowercased(), default: []].insert(entry.user.name)
         }
@@ -34,26 +31,28 @@ struct RenamedPeople {
         } catch {
             return ["Not checked: whether somebody has an active account under another name. \(error)"]
         }
-        await RegionRemarks(node: node).printScope()
         var holders: [String: Set<String>] = reused
         for account in others {
             for mark in Self.marks(account.displayName, account.email, account.mobile) {
                 holders[mark, default: []].insert(account.user)
             }
         }
-        let likely: [String] = rows.flatMap { (row: UserSheet.Entry) -> [String] in
+        var notes: [String] = []
+        for row in sheet.rows where rows.contains(row.number) {
             let marks: [String] = Self.marks(row.user.displayName, row.user.email, row.user.mobile)
-            return Set(marks.flatMap { holders[$0] ?? [] }).sorted().prefix(Self.namesMax).map { note(row, $0) }
+            notes += Set(marks.flatMap { holders[$0] ?? [] }).sorted().prefix(Self.namesMax).map { note(row, $0) }
         }
-        guard unknown > 0, !others.isEmpty else { return likely }
-        let head: String = "Rows that disable, but have changed no earlier account: \(unknown)."
+        if let scope = await RegionRemarks(node: node).scope() {
+            notes.append("The import has searched for accounts under other names. \(scope)")
+        }
+        guard sheet.rows.contains(where: \.user.disabled), !others.isEmpty else { return notes }
         let names: String = others.prefix(Self.namesMax).map(\.user).joined(separator: ", ")
         let rest: String = others.count > Self.namesMax ? " and \(others.count - Self.namesMax) more" : ""
-        return likely + ["\(head) These accounts have no good row, and stay active: \(names)\(rest)."]
+        return notes + ["These accounts have no good row, and stay active: \(names)\(rest). Look for leavers there."]
     }
 
     private func note(_ row: UserSheet.Entry, _ name: String) -> String {
-        let advice: String = row.user.disabled ? "" : "there are two accounts: after the move, "
+        let advice: String = row.user.disabled ? "" : "wait until they use the new account, and "
         return "row \(row.number) (\(row.user.name)): the account \(name) has had the same display name, address or "
             + "number, and stays active. If the person is the same, \(advice)run roost user disable \(name)"
     }

@@ -11,7 +11,7 @@ struct RegionRemarks {
         if let scope = await scope() { Output.warning(scope) }
     }
 
-    private func scope() async -> String? {
+    func scope() async -> String? {
         do {
             // The overview asks every node.
             guard try await !node.get("/admin/v1/regions?ask=false", as: RegionsAnswer.self).regions.isEmpty else {

@@ -59,9 +59,12 @@ struct AddressChecks {
             guard found.cluster == cluster || found.regions?.contains(cluster) == true else {
                 return "no node of this cluster answers there"
             }
-            // Only the admin port asks for a token there.
-            let isClientPort: Bool = try await resources.request(.GET, "/v1/clusters").status != 401
-            return isClientPort ? nil : "it is no client port"
+            // The admin port has `/readyz` too.
+            _ = try await resources.get("/v1/clusters")
+            return nil
+        } catch ClientError.refused(_, let status, let code, _) {
+            // An older node lacks that route, and a closed cluster serves none.
+            return code == "NOT_FOUND" || status == 503 ? nil : "it is no client port"
         } catch ClientError.unreachable(_, let reason) {
             return reason
         } catch {
