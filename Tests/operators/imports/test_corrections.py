@@ -134,9 +134,9 @@ def test_an_update_names_the_first_account_of_somebody_whose_name_follows_a_new_
 
 
 def test_an_update_names_the_account_that_has_the_number_of_a_new_one(node):
-    load(node, HEADER + "uma,Uma Ek,uma@example.org,+447700900138")
-    messages = load(node, HEADER + "uma.berg,Uma Berg,uma.berg@example.org,+447700900138", "--update")[1]
-    assert "roost user disable uma\n" in messages
+    load(node, HEADER + "ula,Ula Ek,ula@example.org,+447700900138")
+    messages = load(node, HEADER + "ula.berg,Ula Berg,ula.berg@example.org,+447700900138", "--update")[1]
+    assert "roost user disable ula\n" in messages
 
 
 def test_an_update_names_the_account_of_a_leaver_whose_name_a_newcomer_has(node):
