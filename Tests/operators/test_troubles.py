@@ -5,7 +5,7 @@ import re
 import shutil
 
 from harness import network
-from harness.nodes import Cluster, register
+from harness.nodes import Cluster, Node, register
 from harness.operating import admin_port, finish
 from harness.waiting import wait_for
 from media.stored import upload
@@ -114,6 +114,23 @@ def test_doctor_follows_the_settings_that_send_people_to_the_cluster(roost, star
             (f"public-url: https://{address}", "the TLS handshake failed"),
             (f"public-url: http://127.0.0.1:{admin_port(node)}", "it is no client port"),
             (f"client-advertise: 127.0.0.1:{port}", f"{other.nodes[0].url}: no node of this cluster"),
+            (f"advertise: 127.0.0.1:{former}", f"advertise has port {former} of this host"),
         ]:
             settings.write_text(f"data: {node.folder / 'data'}\nlisten: {address}\n{setting}\n")
             assert text in finish(roost, "doctor", "--config", settings, code=None).stdout
+
+
+def test_doctor_warns_of_a_silent_node_that_has_no_slots(roost, start_cluster, tmp_path):
+    [node] = start_cluster(1, slots=8).nodes
+    settings = tmp_path / "roost.yaml"
+    settings.write_text(f"data: {node.folder / 'data'}\n")
+    with network.free_ports() as port:
+        other = Node(roost, tmp_path, 1, port, f"127.0.0.1:{admin_port(node) - 1}", [])
+        other.start()
+        try:
+            wait_for("the node", lambda: "n1 waits" in finish(roost, "status", "--data", node.folder / "data").stdout)
+        finally:
+            other.kill()
+    line = wait_for("the silence", lambda: re.search(
+        "(?m)^.*n1 does not answer", finish(roost, "doctor", "--config", settings, code=None).stdout))
+    assert line[0].startswith("warning")

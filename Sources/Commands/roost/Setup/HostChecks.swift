@@ -24,6 +24,7 @@ struct HostChecks {
         if let doubt = AdvertisedAddress(text: settings.advertise).doubt {
             findings.append(Finding(.warning, "address", doubt))
         }
+        findings += advertisedPort()
         if let (host, _) = HostPort.split(settings.clientAdvertise), settings.access.formerDomains.contains(host) {
             findings.append(
                 Finding(.warning, "domain", "Terminals are still sent to \(host). Correct client-advertise."))
@@ -36,6 +37,16 @@ struct HostChecks {
                 Finding(.warning, "clock", "no time service sets it. Install one, such as systemd-timesyncd."))
         }
         return findings
+    }
+
+    /// A single node would notice this mistake only when another one joins.
+    private func advertisedPort() -> [Finding] {
+        guard let (host, port) = HostPort.split(settings.advertise), let own = IPAddress(host),
+            own.isLoopback || HostNetwork.addresses.contains(own),
+            let bound = HostPort.split(settings.peerListen)?.port, bound != port
+        else { return [] }
+        let text: String = "advertise has port \(port) of this host, but peer-listen has \(bound)."
+        return [Finding(.warning, "address", "\(text) Correct it, or other nodes cannot reach this one.")]
     }
 
     private func dns(_ name: String) -> Finding {
