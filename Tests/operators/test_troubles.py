@@ -120,17 +120,19 @@ def test_doctor_follows_the_settings_that_send_people_to_the_cluster(roost, star
             assert text in finish(roost, "doctor", "--config", settings, code=None).stdout
 
 
-def test_doctor_warns_of_a_silent_node_that_has_no_slots(roost, start_cluster, tmp_path):
-    [node] = start_cluster(1, slots=8).nodes
+def test_doctor_warns_of_a_silent_member_that_has_no_slots(roost, start_cluster, tmp_path):
     settings = tmp_path / "roost.yaml"
-    settings.write_text(f"data: {node.folder / 'data'}\n")
-    with network.free_ports() as port:
+    with network.free_ports() as former, network.free_ports() as port:
+        [node] = start_cluster(1, ["--advertise", f"127.0.0.1:{former}"], slots=8).nodes
+        data = node.folder / "data"
+        settings.write_text(f"data: {data}\n")
         other = Node(roost, tmp_path, 1, port, f"127.0.0.1:{admin_port(node) - 1}", [])
         other.start()
         try:
-            wait_for("the node", lambda: "n1 waits" in finish(roost, "status", "--data", node.folder / "data").stdout)
+            wait_for("the node", lambda: "n1" in finish(roost, "status", "--data", data).stdout)
+            finish(roost, "add", "n1", "--yes", "--detach", "--data", data)
         finally:
             other.kill()
-    line = wait_for("the silence", lambda: re.search(
-        "(?m)^.*n1 does not answer", finish(roost, "doctor", "--config", settings, code=None).stdout))
+        line = wait_for("the silence", lambda: re.search(
+            "(?m)^.*n1 does not answer", finish(roost, "doctor", "--config", settings, code=None).stdout))
     assert line[0].startswith("warning")
