@@ -3,6 +3,9 @@
 import itertools
 import re
 import shutil
+import signal
+
+import pytest
 
 from harness import network
 from harness.nodes import Cluster, Node, register
@@ -120,19 +123,20 @@ def test_doctor_follows_the_settings_that_send_people_to_the_cluster(roost, star
             assert text in finish(roost, "doctor", "--config", settings, code=None).stdout
 
 
-def test_doctor_warns_of_a_silent_member_that_has_no_slots(roost, start_cluster, tmp_path):
-    settings = tmp_path / "roost.yaml"
-    with network.free_ports() as former, network.free_ports() as port:
-        [node] = start_cluster(1, ["--advertise", f"127.0.0.1:{former}"], slots=8).nodes
-        data = node.folder / "data"
-        settings.write_text(f"data: {data}\n")
+@pytest.mark.parametrize("end", [signal.SIGKILL, signal.SIGTERM])
+def test_doctor_warns_of_an_absent_member_that_has_no_slots(roost, start_cluster, tmp_path, end):
+    [node] = start_cluster(1, slots=8).nodes
+    settings, data = tmp_path / "roost.yaml", node.folder / "data"
+    settings.write_text(f"data: {data}\n")
+    finish(roost, "rebalance", "pause", "--data", data)
+    with network.free_ports() as port:
         other = Node(roost, tmp_path, 1, port, f"127.0.0.1:{admin_port(node) - 1}", [])
         other.start()
         try:
-            wait_for("the node", lambda: "n1" in finish(roost, "status", "--data", data).stdout)
+            wait_for("the node", lambda: "n1 waits" in finish(roost, "status", "--data", data).stdout)
             finish(roost, "add", "n1", "--yes", "--detach", "--data", data)
         finally:
-            other.kill()
-        line = wait_for("the silence", lambda: re.search(
-            "(?m)^.*n1 does not answer", finish(roost, "doctor", "--config", settings, code=None).stdout))
+            other.kill(end)
+    line = wait_for("the absence", lambda: re.search(
+        "(?m)^.*n1 (does not answer|was stopped)", finish(roost, "doctor", "--config", settings, code=None).stdout))
     assert line[0].startswith("warning")

@@ -37,6 +37,11 @@ public struct StatusPage: Equatable, Sendable {
         }
     }
 
+    /// Whether a member is away. The cluster can be healthy all the same, if that one has no slots yet.
+    public var lacksMember: Bool {
+        names(in: ["unreachable", "stopped"]).contains { ring?.members.contains($0) == true }
+    }
+
     /// The risk of this cluster's size.
     public var sizeLines: [String] { StatusPage.sizeLines(members: ring?.members.count ?? 0) }
 

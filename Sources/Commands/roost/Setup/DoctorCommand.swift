@@ -68,10 +68,7 @@ struct DoctorCommand: AsyncParsableCommand {
             if files.isStandard { page.suffix = "" }
             let overview: OverviewChecks = await OverviewChecks(node: node)
             (page.lossLines, page.generationLines) = (overview.lossLines, overview.generationLines)
-            // A member without slots, such as one that joins, can be silent in a healthy cluster.
-            let members: [String] = page.ring?.members ?? []
-            let isSilent: Bool = page.nodes.contains { $0.state == "unreachable" && members.contains($0.name) }
-            let level: Finding.Level = !page.isHealthy ? .failed : isSilent ? .warning : .ok
+            let level: Finding.Level = !page.isHealthy ? .failed : page.lacksMember ? .warning : .ok
             findings += page.advice.map { Finding(level, "cluster", $0) }
             findings += page.sizeLines.map { Finding(.warning, "cluster", $0) }
             findings += await FeatureChecks(node: node, page: page).run()

@@ -46,7 +46,7 @@ struct HostChecks {
             let bound = HostPort.split(settings.peerListen)?.port, bound != port
         else { return [] }
         let text: String = "advertise has port \(port) of this host, but peer-listen has \(bound)."
-        return [Finding(.warning, "address", "\(text) Correct it, or other nodes cannot reach this one.")]
+        return [Finding(.warning, "address", "\(text) Unless it is forwarded, no other node gets through.")]
     }
 
     private func dns(_ name: String) -> Finding {
