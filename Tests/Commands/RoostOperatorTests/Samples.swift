@@ -30,7 +30,7 @@ enum Samples {
     static let ring: RingReport = fullRing(of: ["n1", "n2", "n3"], slots: 4)
 
     static func fullRing(of names: [String], slots: Int) -> RingReport {
-        decoded(["members": names, "slots": [[String]](repeating: names, count: slots)])
+        decoded(["cluster": "c1", "members": names, "slots": [[String]](repeating: names, count: slots)])
     }
 
     private static func decoded<Answer: Decodable>(_ fields: [String: Any]) -> Answer {

@@ -38,9 +38,9 @@ public struct StatusPage: Equatable, Sendable {
     }
 
     /// Whether a member is away. The cluster can be healthy all the same, if that one has no slots yet.
-    public var lacksMember: Bool {
-        names(in: ["unreachable", "stopped"]).contains { ring?.members.contains($0) == true }
-    }
+    public var lacksMember: Bool { absent.contains { ring?.members.contains($0) == true } }
+
+    private var absent: [String] { names(in: ["unreachable", "stopped"]) }
 
     /// The risk of this cluster's size.
     public var sizeLines: [String] { StatusPage.sizeLines(members: ring?.members.count ?? 0) }
@@ -147,7 +147,6 @@ public struct StatusPage: Equatable, Sendable {
 
     private func nodeLines(_ ring: RingReport) -> [String] {
         let missed: Set<String> = missedOwners(ring)
-        let absent: [String] = names(in: ["unreachable", "stopped"])
         let waiting: [String] = names(in: ["waiting"]).filter { !ring.members.contains($0) }
         return nodes.flatMap { node -> [String] in
             let canBeForgotten: Bool = !missed.contains(node.name) && standing(of: node) != "leaving"

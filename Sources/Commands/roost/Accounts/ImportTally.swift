@@ -88,7 +88,7 @@ struct ImportTally {
         if updates {
             Output.warning("Corrected: \(corrected).")
         } else if !existing.isEmpty {
-            Output.warning("Existed: \(existing.prefix(20).joined(separator: ", "))\(existing.count > 20 ? ", …" : "")")
+            Output.warning("Existed: \(NameList.abridged(existing))")
             Output.warning("To correct their details from this file, add --update.")
         }
         if links > 0 { Output.warning("Links: \(links). Each sets a password once: send it only to its person.") }

@@ -7,10 +7,14 @@ import RoostOperator
 struct LateReaders: Sendable {
     private let authors: [String]
     private let node: NodeOption
+    /// These need no request of their own.
+    private let known: [ListedAccount]
     /// The check must not hold up a command for long.
     private let deadline: ContinuousClock.Instant = .now + .seconds(10)
 
-    init(of authors: [String], node: NodeOption) { (self.authors, self.node) = (authors, node) }
+    init(of authors: [String], node: NodeOption, known: [ListedAccount] = []) {
+        (self.authors, self.node, self.known) = (authors, node, known)
+    }
 
     /// A failure of the check does not fail the command.
     func warn() async {
@@ -19,7 +23,7 @@ struct LateReaders: Sendable {
         do {
             try await warn(ofEach: &rest)
         } catch {
-            let names: String = rest.prefix(20).joined(separator: ", ") + (rest.count > 20 ? ", …" : "")
+            let names: String = NameList.abridged(rest)
             Output.warning("Not checked: whether the groups of \(names) have members without a device (\(error)).")
         }
     }
@@ -27,6 +31,7 @@ struct LateReaders: Sendable {
     private func warn(ofEach rest: inout ArraySlice<String>) async throws {
         let admin: NodeResources = try await node.find().access.resources(answerSeconds: 10)
         var lacksDevice: [String: Bool] = [:]
+        for account in known { lacksDevice[account.user] = account.state == "active" && account.devices == 0 }
         while let author = rest.first {
             var members: Set<String> = []
             let page: GroupDirectory.Page? = try await find("groups?member=\(author)", at: admin)

@@ -19,18 +19,21 @@ struct RenamedPeople {
         }
     }
 
-    /// Names the active accounts that may be these people's.
-    func notes(on sheet: UserSheet, asking node: NodeOption) async -> [String] {
-        guard !rows.isEmpty else { return [] }
-        let listed: Set<String> = Set(sheet.rows.map(\.user.name))
-        let others: [ListedAccount]
+    /// The notes name the active accounts that may be these people's. `accounts` is empty if none were listed.
+    func search(_ sheet: UserSheet, asking node: NodeOption) async -> (notes: [String], accounts: [ListedAccount]) {
+        guard !rows.isEmpty else { return ([], []) }
         do {
             // A report with links waits for this.
-            others = try await node.find().access.resources(answerSeconds: 20).accounts()
-                .filter { $0.state == "active" && !listed.contains($0.user) }
+            let accounts: [ListedAccount] = try await node.find().access.resources(answerSeconds: 20).accounts()
+            return (notes(on: sheet, among: accounts, scope: await RegionRemarks(node: node).scope()), accounts)
         } catch {
-            return ["Not checked: whether somebody has an active account under another name. \(error)"]
+            return (["Not checked: whether somebody has an active account under another name. \(error)"], [])
         }
+    }
+
+    private func notes(on sheet: UserSheet, among accounts: [ListedAccount], scope: String?) -> [String] {
+        let listed: Set<String> = Set(sheet.rows.map(\.user.name))
+        let others: [ListedAccount] = accounts.filter { $0.state == "active" && !listed.contains($0.user) }
         var holders: [String: Set<String>] = reused
         for account in others {
             for mark in Self.marks(account.displayName, account.email, account.mobile) {
@@ -42,13 +45,10 @@ struct RenamedPeople {
             let marks: [String] = Self.marks(row.user.displayName, row.user.email, row.user.mobile)
             notes += Set(marks.flatMap { holders[$0] ?? [] }).sorted().prefix(Self.namesMax).map { note(row, $0) }
         }
-        if let scope = await RegionRemarks(node: node).scope() {
-            notes.append("The import has searched for accounts under other names. \(scope)")
-        }
+        if let scope { notes.append("The import has searched for accounts under other names. \(scope)") }
         guard sheet.rows.contains(where: \.user.disabled), !others.isEmpty else { return notes }
-        let names: String = others.prefix(Self.namesMax).map(\.user).joined(separator: ", ")
-        let rest: String = others.count > Self.namesMax ? " and \(others.count - Self.namesMax) more" : ""
-        return notes + ["These accounts have no good row, and stay active: \(names)\(rest). Look for leavers there."]
+        let names: String = NameList.abridged(others.map(\.user))
+        return notes + ["These accounts have no good row, and stay active: \(names). Look for leavers there."]
     }
 
     private func note(_ row: UserSheet.Entry, _ name: String) -> String {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Foundation
 import Glibc
+import RoostAPI
 import RoostAdmin
 import RoostConnection
 import RoostCore
@@ -117,10 +118,11 @@ extension UserCommand {
                 failure = error
             }
             tally.finish()
-            for text in await tally.renamed.notes(on: sheet, asking: node) { tally.note(text) }
+            let (notes, accounts): ([String], [ListedAccount]) = await tally.renamed.search(sheet, asking: node)
+            for text in notes { tally.note(text) }
             // Also after a failure, because the report has the links.
             if let report = tally.report { try printJSON(report) }
-            await LateReaders(of: tally.disabled, node: node).warn()
+            await LateReaders(of: tally.disabled, node: node, known: accounts).warn()
             if let failure { throw failure }
         }
     }

@@ -10,8 +10,8 @@ enum ChatAddress {
     static func of(_ node: NodeOption.Found) async -> String? {
         let url: String?
         do {
-            let answer: [UInt8] = try await node.access.resources(answerSeconds: 5).get("/admin/v1/sign-up")
-            url = try JSONDecoder().decode(SignUpAnswer.self, from: Data(answer)).publicUrl
+            let admin: NodeResources = node.access.resources(answerSeconds: 5)
+            url = try await admin.get("/admin/v1/sign-up", as: SignUpAnswer.self).publicUrl
         } catch {
             return nil
         }

@@ -140,9 +140,7 @@ struct GroupCommand: AsyncParsableCommand {
         private static func admins(of group: ListedGroup) -> String {
             let active: [String] = group.admins.filter { $0.state == "active" }.map(\.user)
             let others: [String] = group.admins.filter { $0.state != "active" }.map { "\($0.user) (\($0.state))" }
-            let shown: String = (active + others).prefix(adminsShown).joined(separator: ", ")
-            let more: Int = group.admins.count - adminsShown
-            return more > 0 ? "\(shown) and \(more) more" : shown
+            return NameList.abridged(active + others, to: adminsShown)
         }
     }
 

@@ -90,14 +90,11 @@ struct NodeOption: ParsableArguments {
     private static func members(
         among nodes: [LocalNode], answerSeconds: Int
     ) async throws -> [(node: LocalNode, cluster: String)] {
-        struct Ring: Decodable {
-            let cluster: String
-        }
         var members: [(node: LocalNode, cluster: String)] = []
         for node in nodes {
             do {
-                let ring = try await node.access.resources(answerSeconds: answerSeconds).get("/admin/v1/ring")
-                members.append((node, try JSONDecoder().decode(Ring.self, from: Data(ring)).cluster))
+                let admin: NodeResources = node.access.resources(answerSeconds: answerSeconds)
+                members.append((node, try await admin.get("/admin/v1/ring", as: RingReport.self).cluster))
             } catch let error as ClientError where error.isOfOneNode {
                 continue
             }

@@ -15,7 +15,7 @@ struct AddressChecks {
 
     let settings: NodeSettings
     let names: NameLookup
-    let node: NodeOption
+    let cluster: String
 
     func run() async -> [Finding] {
         let scheme: String = settings.publicURL.hasPrefix("https://") ? "https" : "http"
@@ -34,10 +34,7 @@ struct AddressChecks {
 
     private func follow(_ key: String, to url: String) async -> [Finding] {
         do {
-            guard let cluster = try await readiness(of: try await node.find().access.resources).cluster else {
-                return []
-            }
-            guard let flaw = await flaw(of: try NodeAddress(url), for: cluster) else {
+            guard let flaw = await flaw(of: try NodeAddress(url)) else {
                 return [Finding(.ok, "address", "\(url) leads to this cluster")]
             }
             let advice: String = "Correct it or the proxy, or try it from another host."
@@ -47,15 +44,12 @@ struct AddressChecks {
         }
     }
 
-    private func readiness(of resources: NodeResources) async throws -> Readiness {
-        try JSONDecoder().decode(Readiness.self, from: Data(try await resources.request(.GET, "/readyz").body))
-    }
-
-    private func flaw(of address: NodeAddress, for cluster: String) async -> String? {
+    private func flaw(of address: NodeAddress) async -> String? {
         var resources: NodeResources = NodeResources(address)
         resources.answerSeconds = 5
         do {
-            let found: Readiness = try await readiness(of: resources)
+            let answer: HTTPAnswer = try await resources.request(.GET, "/readyz")
+            let found: Readiness = try JSONDecoder().decode(Readiness.self, from: Data(answer.body))
             guard found.cluster == cluster || found.regions?.contains(cluster) == true else {
                 return "no node of this cluster answers there"
             }

@@ -59,10 +59,7 @@ struct OverviewChecks {
     }
 
     private static func finding(_ problem: Problem) -> Finding {
-        // The sentence about a restore fits only one that has not finished.
-        let texts: [String?] = [problem.sentence, problem.kind == "restore" ? problem.hint : nil]
-        let text: String = texts.compactMap { $0 }.joined(separator: " ")
-        return Finding(problem.severity == .critical ? .failed : .warning, "cluster", text)
+        Finding(problem.severity == .critical ? .failed : .warning, "cluster", problem.sentence)
     }
 
     private func reading(of node: OverviewNode, now: WallTime) -> Finding {

@@ -1,4 +1,3 @@
-import Foundation
 import RoostConnection
 import RoostOperator
 
@@ -25,8 +24,7 @@ struct ServiceChecks {
     func run() async -> [Finding] {
         do {
             let resources: NodeResources = try await node.find().access.resources(answerSeconds: Self.answerSeconds)
-            let answer: Data = Data(try await resources.get("/admin/v1/services"))
-            return try JSONDecoder().decode([Trial].self, from: answer).map(\.finding)
+            return try await resources.get("/admin/v1/services", as: [Trial].self).map(\.finding)
         } catch ClientError.refused(_, status: 404, _, _) {
             return [Finding(.warning, "services", "Not tried: the node runs an earlier release. Restart it.")]
         } catch {

@@ -134,7 +134,9 @@ import Testing
         },
         Trouble(.notice, "n2 is drained…`roost node undrain n2`") { $0.parts[1].figures.isDrained = true },
         Trouble(.critical, "no node takes clients") { for place in 0..<5 { $0.parts[place].figures.isDrained = true } },
-        Trouble(.critical, "a restore is under way…`roost restore DIR`") { $0.restoringSince = Scene.start },
+        Trouble(.critical, "a restore is under way…roost reopen…roost region link…`roost restore DIR`") {
+            $0.restoringSince = Scene.start
+        },
     ]
 
     @Test(arguments: troubles)

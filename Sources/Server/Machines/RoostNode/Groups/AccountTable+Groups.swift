@@ -139,10 +139,9 @@ extension AccountTable {
             lost.append(goesOn ? positions.unconfirmed(by: member) : progress?.expired ?? NumberRuns())
             floors.append(floor)
         }
-        if let second = floors.sorted().dropFirst().first, let alone = NumberRuns.Run(from: 1, upTo: second),
-            let first = floors.indices.min(by: { floors[$0] < floors[$1] })
-        {
-            for index in lost.indices where index != first { lost[index].insert(alone) }
+        let later: ArraySlice<Int> = floors.indices.sorted { floors[$0] < floors[$1] }.dropFirst()
+        if let second = later.first, let alone = NumberRuns.Run(from: 1, upTo: floors[second]) {
+            for index in later { lost[index].insert(alone) }
         }
         return GroupProgress(delivered: delivered, read: read, lost: lost)
     }

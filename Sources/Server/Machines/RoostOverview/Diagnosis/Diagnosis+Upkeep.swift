@@ -9,9 +9,9 @@ extension Diagnosis {
         guard let since = view.restoringSinceMs else { return nil }
         return Finding(
             kind: .restore, severity: .critical, cause: "a restore is under way", effect: "no user can connect",
-            advice: "wait for it, or if it was interrupted, repeat", command: "roost restore DIR",
-            hint: "After a restore with --closed, run `roost reopen`. A region waits for `roost region link`.",
-            since: since)
+            advice: "wait for it. One with --closed ends with roost reopen, and a region's with roost region link. "
+                + "If it was interrupted, repeat",
+            command: "roost restore DIR", since: since)
     }
 
     var drain: Finding? {
