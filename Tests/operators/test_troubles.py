@@ -123,6 +123,20 @@ def test_doctor_follows_the_settings_that_send_people_to_the_cluster(roost, star
             assert text in finish(roost, "doctor", "--config", settings, code=None).stdout
 
 
+def test_doctor_knows_the_address_of_a_restored_cluster_and_what_opens_it(roost, start_cluster, tmp_path):
+    [node] = start_cluster(1, slots=8).nodes
+    settings, data = tmp_path / "roost.yaml", node.folder / "data"
+    settings.write_text(f"data: {data}\nlisten: {node.url.removeprefix('http://')}\npublic-url: {node.url}\n")
+    finish(roost, "backup", tmp_path / "backups", "--pace", 100, "--data", data)
+    node.kill()
+    shutil.rmtree(data)
+    node.start()
+    node.wait_until_ready("/livez")
+    finish(roost, "restore", tmp_path / "backups", "--expect", 1, "--closed", "--data", data)
+    said = finish(roost, "doctor", "--config", settings, code=None).stdout
+    assert f"{node.url} leads to this cluster" in said and "`roost reopen`" in said
+
+
 @pytest.mark.parametrize("end", [signal.SIGKILL, signal.SIGTERM])
 def test_doctor_warns_of_an_absent_member_that_has_no_slots(roost, start_cluster, tmp_path, end):
     [node] = start_cluster(1, slots=8).nodes

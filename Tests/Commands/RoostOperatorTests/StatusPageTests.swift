@@ -44,6 +44,14 @@ import Testing
         #expect(page.advice[0].hasPrefix(first) && !page.advice.joined().contains("roost "), "\(page.advice)")
     }
 
+    @Test(arguments: ["serving", "waiting", "stopped", "unreachable"])
+    func `a member without slots is missed unless it serves`(state: String) {
+        var ring = Samples.ring
+        ring.members.append("n4")
+        let nodes = ["n1", "n2", "n3"].map { Samples.node($0) } + [Samples.node("n4", state, slots: 0)]
+        #expect(StatusPage(nodes: nodes, ring: ring, progress: nil).lacksMember == (state != "serving"))
+    }
+
     @Test func `a healthy cluster`() {
         #expect(advice(["n1", "n2", "n3"].map { Samples.node($0) }) == ["All 4 slots have all their copies."])
     }

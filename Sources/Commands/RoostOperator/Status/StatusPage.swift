@@ -37,8 +37,8 @@ public struct StatusPage: Equatable, Sendable {
         }
     }
 
-    /// Whether a member is away. The cluster can be healthy all the same, if that one has no slots yet.
-    public var lacksMember: Bool { absent.contains { ring?.members.contains($0) == true } }
+    /// Whether a member is away or has no ring. The cluster can be healthy all the same, if that one has no slots yet.
+    public var lacksMember: Bool { (absent + names(in: ["waiting"])).contains { ring?.members.contains($0) == true } }
 
     private var absent: [String] { names(in: ["unreachable", "stopped"]) }
 
@@ -227,8 +227,7 @@ public struct StatusPage: Equatable, Sendable {
         } else {
             lines.append("  To watch: roost rebalance\(suffix); to pause: roost rebalance pause\(suffix)")
         }
-        let dead = names(in: ["unreachable", "stopped"])
-        for node in progress.nodes where node.arriving > 0 && dead.contains(node.node) {
+        for node in progress.nodes where node.arriving > 0 && absent.contains(node.node) {
             lines.append(
                 "  \(node.arriving) slots are moving to \(node.node), which does not answer. Start it, or run: roost forget \(node.node)\(suffix)"
             )

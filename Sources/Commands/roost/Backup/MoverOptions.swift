@@ -3,6 +3,7 @@ import RoostAPI
 import RoostBackup
 import RoostCore
 import RoostNode
+import RoostOperator
 
 /// Where the restore of a region finds the people who have moved into it since its backup.
 struct MoverOptions: ParsableArguments {
@@ -96,7 +97,5 @@ struct MoverOptions: ParsableArguments {
         }
     }
 
-    private static func list(_ names: [String]) -> String {
-        names.prefix(shownMax).joined(separator: ", ") + (names.count > shownMax ? ", \(names.count) in all" : "")
-    }
+    private static func list(_ names: [String]) -> String { NameList.abridged(names, to: shownMax) }
 }

@@ -1,5 +1,6 @@
 import RoostAPI
 import RoostBackup
+import RoostOperator
 
 /// The invitations that work after a restore. They stay, because one link may have gone to a thousand people. But the
 /// restore may have undone their use or their revocation.
@@ -20,7 +21,7 @@ struct RestoredInvitations {
         }
         let ids: [String] = list.invitations.filter { $0.used < $0.uses }.map(\.id)
         guard !ids.isEmpty else { return nil }
-        let shown: String = ids.prefix(Self.shownMax).joined(separator: ", ") + (ids.count > Self.shownMax ? ", …" : "")
+        let shown: String = NameList.abridged(ids, to: Self.shownMax)
         return
             "These invitations are open, even if they were used or revoked in the lost time: \(shown). \(Self.advice)"
     }

@@ -133,8 +133,7 @@ struct GroupCommand: AsyncParsableCommand {
         }
 
         private func page(_ query: String, from resources: NodeResources) async throws -> GroupDirectory.Page {
-            let body: [UInt8] = try await resources.get("/admin/v1/groups?\(query)")
-            return try JSONDecoder().decode(GroupDirectory.Page.self, from: Data(body))
+            try await resources.get("/admin/v1/groups?\(query)", as: GroupDirectory.Page.self)
         }
 
         private static func admins(of group: ListedGroup) -> String {

@@ -41,9 +41,7 @@ extension RegionsAnswer {
         "The service has lost accounts: \(list(lostNames)). Their names stay closed: see roost losses."
     }
 
-    private static func list(_ names: [String]) -> String {
-        names.prefix(conflictsShown).joined(separator: ", ") + (names.count > conflictsShown ? ", …" : "")
-    }
+    private static func list(_ names: [String]) -> String { NameList.abridged(names, to: conflictsShown) }
 
     /// The people who have two accounts.
     var signOnReport: String? {

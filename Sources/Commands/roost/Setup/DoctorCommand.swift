@@ -63,10 +63,8 @@ struct DoctorCommand: AsyncParsableCommand {
                 let text: String = "\(path) has changed since the node's start. Restart it, and run this again."
                 findings.append(Finding(.warning, "restart", text))
             }
+            findings += await AddressChecks(settings: settings, names: host.names, node: node).run()
             var page: StatusPage = try await StatusCommand.page(of: node)
-            if let cluster = page.ring?.cluster {
-                findings += await AddressChecks(settings: settings, names: host.names, cluster: cluster).run()
-            }
             if files.isStandard { page.suffix = "" }
             let overview: OverviewChecks = await OverviewChecks(node: node)
             (page.lossLines, page.generationLines) = (overview.lossLines, overview.generationLines)

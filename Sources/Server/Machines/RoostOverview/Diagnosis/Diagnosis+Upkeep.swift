@@ -9,7 +9,7 @@ extension Diagnosis {
         guard let since = view.restoringSinceMs else { return nil }
         return Finding(
             kind: .restore, severity: .critical, cause: "a restore is under way", effect: "no user can connect",
-            advice: "wait for it. One with --closed ends with roost reopen, and a region's with roost region link. "
+            advice: "wait for it. One with --closed ends with `roost reopen`, a region's with `roost region link`. "
                 + "If it was interrupted, repeat",
             command: "roost restore DIR", since: since)
     }
