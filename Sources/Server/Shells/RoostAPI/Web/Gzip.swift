@@ -1,12 +1,29 @@
 import CZlib
+import NIOCore
+import Synchronization
 
-/// The gzip format of RFC 1952.
-enum Gzip {
+/// Bytes in the gzip format of RFC 1952. The first request compresses them: all files would take a third of a start.
+final class Gzip: Sendable {
     /// The largest window, plus 16 for a gzip header instead of zlib's own.
     private static let windowBits = MAX_WBITS + 16
 
+    private let plain: ByteBuffer
+    private let result: Mutex<ByteBuffer??> = Mutex(.none)
+
+    init(_ plain: ByteBuffer) { self.plain = plain }
+
+    /// `nil` if the format saves nothing.
+    var bytes: ByteBuffer? {
+        result.withLock { result in
+            if case .some(let known) = result { return known }
+            let bytes: ByteBuffer? = Self.compress(Array(buffer: plain)).map { ByteBuffer(bytes: $0) }
+            result = .some(bytes)
+            return bytes
+        }
+    }
+
     /// Returns nil if the result would be larger than `bytes`.
-    static func compress(_ bytes: [UInt8]) -> [UInt8]? {
+    private static func compress(_ bytes: [UInt8]) -> [UInt8]? {
         var input = bytes
         var output = bytes
         var state = z_stream()

@@ -7,8 +7,7 @@ struct WebFile: Sendable {
     /// The path at which it is served: `/` for the page itself.
     let path: String
     let bytes: ByteBuffer
-    /// The bytes in the gzip format; nil if that saves nothing.
-    let compressed: ByteBuffer?
+    let compressed: Gzip
     let contentType: String
     /// The SHA-256 of `bytes`, in base64url.
     let hash: String
@@ -41,7 +40,7 @@ struct WebFile: Sendable {
         let content = isCode ? WebSource.withoutComments(content) : content
         self.path = path == "/index.html" ? "/" : path
         bytes = ByteBuffer(bytes: content)
-        compressed = Gzip.compress(content).map { ByteBuffer(bytes: $0) }
+        compressed = Gzip(bytes)
         contentType = WebFile.contentType(of: path)
         hash = Base64URL.encode(SHA256.hash(content))
     }

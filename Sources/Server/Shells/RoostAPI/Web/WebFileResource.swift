@@ -35,7 +35,7 @@ package struct WebFileResource: ClientFeature {
         if let known = request.headers[.ifNoneMatch], known == "*" || known.contains(tag) {
             return Response(status: .notModified, headers: fields)
         }
-        let compressed = acceptsGzip(request) ? file.compressed : nil
+        let compressed = acceptsGzip(request) ? file.compressed.bytes : nil
         if compressed != nil { fields[.contentEncoding] = "gzip" }
         return Response(status: .ok, headers: fields, body: ResponseBody(byteBuffer: compressed ?? file.bytes))
     }

@@ -24,7 +24,9 @@ enum WebSource {
     }
 
     private static func withoutTypes(_ line: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-        guard let start = line.indices.first(where: { line[$0...].starts(with: "/** @type ".utf8) }),
+        // The test of the first byte is many times faster than that of the whole text.
+        let slashes: some Sequence<Int> = line.indices.lazy.filter { line[$0] == UInt8(ascii: "/") }
+        guard let start = slashes.first(where: { line[$0...].starts(with: "/** @type ".utf8) }),
             let end = line[start...].indices.first(where: { line[$0...].starts(with: "*/ ".utf8) })
         else { return line }
         return line[..<start] + withoutTypes(line[(end + 3)...])
