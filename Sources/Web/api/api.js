@@ -17,6 +17,16 @@ export class Refusal extends Error {
     }
 }
 
+/**
+ * Logs a failure of work that is repeated later. An ended login is no news: the client's state tells of it.
+ *
+ * @param {string} text
+ * @param {any} error
+ */
+export function logFailure(text, error) {
+    if (!["UNAUTHENTICATED", "LOGGED_OUT"].includes(error?.code)) console.warn(text, error);
+}
+
 /** These change nothing that a person must look at after a restore. */
 const routine = /^(keys|media|calls|me\/(prekey|backup))|\/(push|preview)$/;
 

@@ -1,4 +1,4 @@
-import { Refusal } from "../api/api.js";
+import { logFailure, Refusal } from "../api/api.js";
 import { compose } from "../device/sending.js";
 import { toBase64 } from "../encryption/bytes.js";
 import { mayChange } from "../encryption/content.js";
@@ -45,7 +45,7 @@ export async function settleClaims(means, history) {
     const groups = new Set(all.map(({ chat }) => chat).filter((chat) => chat.startsWith("~")));
     for (const claim of all.filter(({ chat }) => !groups.has(chat))) await settle(means, history, claim, {});
     for (const name of groups) {
-        const group = await lookAt(means, name).catch((error) => console.info("A group was not shown.", error));
+        const group = await lookAt(means, name).catch((error) => logFailure("A group was not shown.", error));
         for (const claim of all) if (group && claim.chat === name) await settle(means, history, claim, group);
     }
 }

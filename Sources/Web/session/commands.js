@@ -1,4 +1,4 @@
-import { Refusal } from "../api/api.js";
+import { logFailure, Refusal } from "../api/api.js";
 import { fetchGroup, fetchKeys } from "../device/fetching.js";
 import { agreeToGroup } from "../device/groups.js";
 import { acceptHolder } from "../device/going-back.js";
@@ -81,7 +81,7 @@ export class Commands {
         return (this.#settling = this.#settling.then(async () => {
             if (!this.#history || !await this.#history.database.hasChores("claim")) return;
             await (await load("./claims.js")).settleClaims(this.#means, this.#history);
-        }).catch((error) => void (error?.code === "LOGGED_OUT" || console.warn(error))));
+        }).catch((error) => logFailure("Some claims were not checked.", error)));
     }
 
     /** Resolves when no `ack` waits for a report. The nodes push again for what is not acknowledged. */

@@ -1,3 +1,4 @@
+import { logFailure } from "../api/api.js";
 import { followBlocks, noteBlock, tellBlocks } from "../device/blocks.js";
 import { Device } from "../device/device.js";
 import { renewLifetimes } from "../device/drafts.js";
@@ -106,7 +107,7 @@ export async function lead({ account, database, api, node, share, term, socket }
                 const askedAtMs = Math.floor(device.state.nowMs + device.state.self.clockMs);
                 api.get("blocks").then(
                     ({ blocked }) => connection.do(({ state }) => followBlocks(state, blocked, askedAtMs)),
-                    (error) => console.info("The nodes have not listed the blocks.", error));
+                    (error) => logFailure("The nodes have not listed the blocks.", error));
             }
             if (action.type === "drained" || (action.type === "trust" && action.trust.repairs)) {
                 repairs = repairs.then(() => commands.repairGroups()).catch(fail);

@@ -1,4 +1,4 @@
-import { Refusal } from "../api/api.js";
+import { logFailure, Refusal } from "../api/api.js";
 
 /**
  * An open question about the account of a person whose messages the nodes have dropped.
@@ -77,7 +77,7 @@ export class ReaderCheck {
                 await this.#save(() => (this.#awaitsReceipts() ? [] : [answer]));
             }
         } catch (error) {
-            console.info("The nodes have not said whether an account exists.", error);
+            logFailure("The nodes have not said whether an account exists.", error);
         }
         this.#asking.delete(name);
     }

@@ -42,6 +42,20 @@ test("a doubt stays until the nodes answer, and does not hold up another", async
     same(saved, ["carol", "bob"]);
 });
 
+test("a question that fails is logged, unless the login has ended", async () => {
+    const [{ info, warn }, logged] = [console, /** @type {string[]} */ ([])];
+    console.info = console.warn = (_, error) => logged.push(error.code);
+    try {
+        for (const code of ["UNAUTHENTICATED", "LOGGED_OUT", "OFFLINE"]) {
+            new ReaderCheck({ get: () => refuse(code) }, async () => {}, () => false).note([{ name: "bob", doubt }]);
+            await turn();
+        }
+    } finally {
+        Object.assign(console, { info, warn });
+    }
+    same(logged, ["OFFLINE"]);
+});
+
 test("no question is asked while receipts are held", async () => {
     const saved = /** @type {string[]} */ ([]);
     let [isHeld, questions] = [true, 0];
