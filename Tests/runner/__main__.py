@@ -79,10 +79,11 @@ class Run:
         for place in places:
             if "::" in place and not any(subjects.contains(place, test.place) for test in self.collected):
                 raise SystemExit(f"There is no test {place}. --list shows the tests of a file")
+        unwanted: set[str] = set() if self.options.long else {"long", "slow"} if self.options.all else {"long"}
         tests = [
             test for test in self.collected
             if test.matches and any(subjects.contains(place, test.place) for place in places)
-            and (self.options.long or "long" not in test.markers) and not (self.options.quick and test.runs_roost)]
+            and unwanted.isdisjoint(test.markers) and not (self.options.quick and test.runs_roost)]
         if not tests:
             raise SystemExit("No test matches. Check --filter and --quick; some tests run only with --long")
         order = list(subjects.SUBJECTS)
@@ -159,6 +160,8 @@ class Run:
         for line in summary.left_out(self.collected, self.results, bool(self.options.filter)):
             print(line)
         if not self.options.long:
+            if self.options.all and (advice := summary.slow_tests(self.collected)):
+                print(advice)
             print("Left out: the tests and sizes of --long." if self.options.all else "For all: ./Tests/run --all")
         failed = max(failed, int(not is_complete or not passed))
         print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))

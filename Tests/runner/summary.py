@@ -35,6 +35,13 @@ def troubles(results: Sequence[Result]) -> Iterator[str]:
             yield from (f"  {line[:240]}" for line in places[:1] + causes[:5])
 
 
+def slow_tests(collected: Sequence[Test]) -> str:
+    """How to run what --all leaves out. Empty if there is nothing."""
+    places: list[str] = [test.place for test in collected if "slow" in test.markers and "long" not in test.markers]
+    names: str = " ".join(sorted({subjects.subject_of(place).name for place in places}))
+    return f"For the slow tests ({len(places)}): ./Tests/run --optimized --only {names} -- -m slow" if places else ""
+
+
 def left_out(collected: Sequence[Test], results: Iterable[Result], is_filtered: bool = False) -> Iterator[str]:
     """Tests of --long are named apart."""
     ran = {result.place: result for result in results if result.passed or result.failed}

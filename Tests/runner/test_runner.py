@@ -124,6 +124,16 @@ def test_a_run_says_what_it_left_out(runner):
     assert "No test matches" in run(*command, "--filter", "flies", code=1)
 
 
+def test_only_a_run_of_all_leaves_out_the_slow_tests_and_says_how_to_run_them(runner):
+    command = runner("def test_lays(): pass\n@pytest.mark.slow\ndef test_broods(): pass")
+    output = run(*command, "--all")
+    assert "Ran only in part: hens.\n" in output and output.endswith("\n3 passed, 0 failed\n")
+    [advice] = [line for line in output.splitlines() if line.startswith("For the slow tests (1): ./Tests/run ")]
+    assert run(*command, *advice.split()[6:]).endswith("\n1 passed, 0 failed\n")
+    assert run(*command, "--only", "hens").endswith("\n2 passed, 0 failed\n")
+    assert run(*command, "--all", "--long").endswith("\n4 passed, 0 failed\n")
+
+
 @pytest.mark.parametrize("code, tested", [
     ("def test_lays(): pass", "no build"),
     ("def test_lays(roost): pass", "/bin/true"),

@@ -101,6 +101,7 @@ def test_what_cannot_be_cleaned_leaves_only_by_choice(world):
     same(jonas.find(".msg .file").count(), 1)
 
 
+@pytest.mark.slow
 def test_a_draft_outlasts_the_question(world):
     mira, jonas = world.pair()
     jonas.tell(mira, "Show me")
@@ -190,6 +191,7 @@ def test_a_forwarded_file_does_not_pass_its_position_on(world):
     mira.see(".msg:has(.forwarded)", "hens.avi")
 
 
+@pytest.mark.slow
 def test_a_forward_cleans_the_preview_and_asks_once_in_each_dialog(world):
     mira, jonas = world.pair()
     mira.tell(jonas, "Hello")
@@ -222,6 +224,7 @@ def test_a_forward_cleans_the_preview_and_asks_once_in_each_dialog(world):
     jonas.see("dialog [role=alert]", "Nothing was sent")
 
 
+@pytest.mark.slow
 def test_a_document_may_tell_a_place(world):
     mira, jonas = world.pair(**PHONE)
     jonas.tell(mira, "Where?")
@@ -244,6 +247,7 @@ def test_a_document_may_tell_a_place(world):
     jonas.see("dialog .hint", hint)
 
 
+@pytest.mark.slow
 def test_a_missing_codec_is_named_to_both(world):
     mira, jonas = world.pair(has_worker=True)
     jonas.page.evaluate(holding("/files/video.js", 8000))
@@ -265,6 +269,7 @@ def test_a_missing_codec_is_named_to_both(world):
 
 # "Make smaller" records in real time, so a stall costs frames and sound.
 @pytest.mark.alone
+@pytest.mark.slow
 def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
     mira, jonas = world.pair()
     mira.attach(padded(world.folder, "upright.mp4", 110 << 20))
@@ -295,6 +300,7 @@ def test_a_video_beyond_the_limit_is_named_and_made_smaller(world):
 
 
 @pytest.mark.alone
+@pytest.mark.slow
 def test_a_soundless_video_gets_smaller_while_a_message_is_edited(world):
     mira, jonas = world.pair()
     mira.tell(jonas, "Helo")
@@ -313,6 +319,7 @@ def test_a_soundless_video_gets_smaller_while_a_message_is_edited(world):
 
 
 @pytest.mark.alone
+@pytest.mark.slow
 def test_a_recording_that_is_cut_off_silent_or_jerky_is_told(world):
     mira = world.person("mira")
     mira.open_chat(mira.name)
@@ -351,6 +358,7 @@ def test_a_recording_that_is_cut_off_silent_or_jerky_is_told(world):
     mira.see(".tray [alt='upright.webm']")
 
 
+@pytest.mark.slow
 def test_the_gallery_zooms(world):
     mira, jonas = world.pair()
     path = world.folder / "long.png"
@@ -380,6 +388,7 @@ def test_the_gallery_zooms(world):
     mira.until(f"{frame}.scrollHeight === {frame}.clientHeight")
 
 
+@pytest.mark.slow
 def test_a_sound_keeps_its_place(world):
     mira, jonas = world.pair()
     with wave.open(str(world.folder / "talk.wav"), "wb") as sound:
@@ -398,6 +407,7 @@ def test_a_sound_keeps_its_place(world):
     mira.until(f"{player}.currentTime > 200")
 
 
+@pytest.mark.slow
 def test_a_long_name_keeps_its_ending(world):
     mira, jonas = world.pair()
     mira.attach({"name": "p" * 215 + ".pdf", "mimeType": "application/pdf", "buffer": b"%PDF"})

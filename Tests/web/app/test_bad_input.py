@@ -2,6 +2,8 @@
 
 import random
 
+import pytest
+
 from .world import nodes, same
 
 MARKUP = "\"><img src=x onerror=alert(1)><u>&amp;"
@@ -55,6 +57,7 @@ def test_markup_in_every_field(world):
     is_text(jonas, "mark")
 
 
+@pytest.mark.slow
 def test_a_pasted_table_stays_text_and_a_name_can_be_digits(world):
     mira = world.person("mira")
     name = str(random.randrange(10**11, 10**12))
@@ -73,6 +76,7 @@ def test_a_pasted_table_stays_text_and_a_name_can_be_digits(world):
     same([mira.find("#write").evaluate(paste, text) for text in texts], [True, True, False, False])
 
 
+@pytest.mark.slow
 def test_paste_of_10_mb_and_unknown_type(world):
     mira, jonas = world.pair()
     mira.find("#write").evaluate("""(field) => {

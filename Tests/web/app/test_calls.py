@@ -156,6 +156,7 @@ def test_contacts_talk_directly_through_the_restart_of_their_node(world, relay):
 
 
 @pytest.mark.alone
+@pytest.mark.slow
 def test_a_call_ends_a_recording_and_keeps_it(world):
     mira, jonas = people(world, "mira", "jonas")
     jonas.make_group("Notes")

@@ -1,5 +1,7 @@
 """An admin's deletion, the settings that a person's devices share, stars and pins."""
 
+import pytest
+
 from . import years
 from .notifications import TAKE_TURNS, wait_until_shown
 from .review import review
@@ -89,6 +91,7 @@ def test_an_admin_deletes_a_members_message_for_everybody(world):
     assert "newer" not in (otto.folder / "output").read_text()
 
 
+@pytest.mark.slow
 def test_devices_share_the_settings_of_chats(world):
     phone, jonas = world.pair(permissions=["notifications"], on_disk=True, has_worker=True)
     ada = world.person("ada")
@@ -131,6 +134,7 @@ def test_devices_share_the_settings_of_chats(world):
     has_settings(phone, jonas.name, ["isMuted", "isArchived"])
 
 
+@pytest.mark.slow
 def test_everybody_sees_the_pins_and_only_admins_pin_where_only_they_write(world):
     mira, jonas = world.pair()
     mira.tell(jonas, "Soup at eight")
@@ -175,6 +179,7 @@ def test_everybody_sees_the_pins_and_only_admins_pin_where_only_they_write(world
     jonas.see(".pins", "Feed at six")
 
 
+@pytest.mark.slow
 def test_stars_pins_settings_and_deletions_survive_a_new_phone_and_a_recovery(world):
     old, jonas = world.person("mira"), world.person("jonas")
     group = old.make_group("Coop", jonas)

@@ -4,6 +4,8 @@ import io
 import random
 import string
 
+import pytest
+
 from .notifications import TAKE_TURNS, wait_until_shown
 from .timers import holding
 from .world import same, until
@@ -27,6 +29,7 @@ def hold_to_camera(tab, text):
     tab.until("window.camera?.active === false")
 
 
+@pytest.mark.slow
 def test_qr_codes_of_every_length(world):
     tab = world.visit("nobody")
     texts = ["".join(random.Random(length).choices(string.printable[:94], k=length)) for length in range(1, 135)]
@@ -128,6 +131,7 @@ def test_the_server_cannot_delete_the_chats(world):
     assert database not in [found["name"] for found in mira.page.evaluate("indexedDB.databases()")]
 
 
+@pytest.mark.slow
 def test_a_scan_compares_the_devices(world):
     mira, jonas = world.pair(script=DETECTOR, permissions=["camera"])
     mira.tell(jonas, "Let us compare")
@@ -175,6 +179,7 @@ def test_safety_number_and_deleted_storage(world):
     mira.see_no("[data-compare]")
 
 
+@pytest.mark.slow
 def test_push_with_all_tabs_closed(world):
     """Chromium's push service is Google's, so DevTools delivers the push."""
     mira, jonas = world.pair(permissions=["notifications"], on_disk=True, has_worker=True)

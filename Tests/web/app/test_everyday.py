@@ -1,5 +1,7 @@
 """Forwarding, polls, mentions, settings of groups, and chats that are archived, deleted or closed."""
 
+import pytest
+
 from .review import review
 from .world import Terminal, same
 
@@ -23,6 +25,7 @@ def from_menu(icon):
     return show
 
 
+@pytest.mark.slow
 def test_polls_mentions_and_forwarding(world):
     mira, jonas = world.pair()
     jonas.api("PATCH", "me", {"displayName": "Dr. Jonas Feld"})
@@ -163,6 +166,7 @@ def refusal(tab, *request):
         "(request) => document.querySelector('.app').home.api.request(...request).catch(({ code }) => code)", request)
 
 
+@pytest.mark.slow
 def test_a_group_in_which_only_admins_write(world):
     tom = Terminal(world, world.new_name("tom"), "--register")
     mira = world.person("mira")

@@ -5,7 +5,7 @@ import pytest
 from .firefox import FirefoxWorld
 from .test_engines import test_a_change_of_phones_and_a_recovery_keep_every_message_and_file  # noqa: F401
 
-pytestmark = pytest.mark.needs("firefox-esr")
+pytestmark = [pytest.mark.slow, pytest.mark.needs("firefox-esr")]
 
 
 @pytest.fixture(scope="module")

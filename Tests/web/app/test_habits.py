@@ -4,6 +4,8 @@ import io
 import json
 import zipfile
 
+import pytest
+
 from harness import build
 
 from . import photos, years
@@ -103,6 +105,7 @@ def share_to(tab, files=(), **fields):
     tab.page.click("button")
 
 
+@pytest.mark.slow
 def test_several_messages_are_copied_forwarded_and_deleted(world):
     mira, jonas = world.pair(script=OTHER_APPS)
     group = mira.make_group("Notes")
@@ -146,6 +149,7 @@ def test_several_messages_are_copied_forwarded_and_deleted(world):
     same(mira.texts(), ["One", "Two", "Four"])
 
 
+@pytest.mark.slow
 def test_a_whole_album_is_saved_forwarded_and_deleted(world):
     mira, jonas = world.pair()
     hens = [picture(f"hen{number}.jpg", colour=(number * 16, 140, 200 - number * 9)) for number in range(15)]
@@ -193,6 +197,7 @@ def test_a_whole_album_is_saved_forwarded_and_deleted(world):
     same(mira.find(".tile").count(), 15)
 
 
+@pytest.mark.slow
 def test_closing_the_question_stops_a_forward(world):
     mira, jonas = world.pair()
     mira.attach(PDF)
@@ -233,6 +238,7 @@ def test_closing_the_question_stops_a_forward(world):
     same((mira.texts(), mira.find(".file").count()), (["One", "Two", "One", "Last"], 1))
 
 
+@pytest.mark.slow
 def test_an_album_with_gaps_is_whole_and_its_menu_ends_with_a_part(world):
     mira, jonas = world.pair()
     mira.attach([picture(f"hen{number}.jpg") for number in range(4)])
@@ -258,6 +264,7 @@ def test_an_album_with_gaps_is_whole_and_its_menu_ends_with_a_part(world):
     jonas.until("document.querySelectorAll('.bubble.gone').length === 5")
 
 
+@pytest.mark.slow
 def test_the_menu_and_the_composer_let_go_of_a_deleted_message(world):
     mira, jonas = world.pair()
     mira.tell(jonas, "Secret")
@@ -289,6 +296,7 @@ def test_a_deed_that_fails_says_so(world):
     mira.see(".choosing", "2 selected")
 
 
+@pytest.mark.slow
 def test_one_disappearing_photo_and_its_caption_can_be_passed_on(world):
     mira, jonas = world.pair(script=OTHER_APPS)
     mira.tell(jonas, "Hello")
@@ -313,6 +321,7 @@ def test_one_disappearing_photo_and_its_caption_can_be_passed_on(world):
     same(offered("Two hens", 2), ["Copy text"])
 
 
+@pytest.mark.slow
 def test_search_in_one_chat(world):
     mira, jonas = world.pair(**PHONE)
     mira.make_group("Blue notes")
@@ -338,6 +347,7 @@ def test_search_in_one_chat(world):
     mira.see("[role=search] .row", "A blue pot")
 
 
+@pytest.mark.slow
 def test_the_grid_has_the_photos_and_files_of_its_chat(world):
     mira, jonas = world.pair()
     mira.make_group("Notes")
@@ -373,6 +383,7 @@ def test_the_grid_has_the_photos_and_files_of_its_chat(world):
     mira.see("dialog", "no other files")
 
 
+@pytest.mark.slow
 def test_the_grid_and_the_gallery_read_no_messages_between_the_photos(world):
     mira = world.person("mira", script=COUNTS_READS)
     years.load_on_demand(mira)
@@ -398,6 +409,7 @@ def test_the_grid_and_the_gallery_read_no_messages_between_the_photos(world):
     assert mira.page.evaluate("reads") < 200
 
 
+@pytest.mark.slow
 def test_the_gallery_reads_little_of_a_transferred_history(world):
     mira = world.person("mira", script=COUNTS_READS + COUNTS_GETS)
     years.load_on_demand(mira)
@@ -474,6 +486,7 @@ def test_disappearing_messages_end_in_every_view(world):
     mira.see("dialog", "no photos")
 
 
+@pytest.mark.slow
 def test_an_upright_photo_is_whole_and_its_quote_has_a_picture(world):
     mira, jonas = world.pair(**PHONE)
     upright = world.folder / "upright.jpg"
@@ -506,6 +519,7 @@ def test_an_upright_photo_is_whole_and_its_quote_has_a_picture(world):
     mira.see_no(".quote img")
 
 
+@pytest.mark.slow
 def test_who_has_voted_and_who_has_reacted(world):
     mira, jonas = world.pair()
     mira.tell(jonas, "Soup?")
@@ -528,6 +542,7 @@ def test_who_has_voted_and_who_has_reacted(world):
     same(mira.find("dialog .rows > div", "Pie").locator(".name").all_text_contents(), voters)
 
 
+@pytest.mark.slow
 def test_sharing_from_roost(world):
     mira, jonas = world.pair(script=OTHER_APPS)
     jonas.attach(PDF)
@@ -548,6 +563,7 @@ def test_sharing_from_roost(world):
     mira.see_no(".choosing")
 
 
+@pytest.mark.slow
 def test_what_is_shared_to_roost_becomes_a_draft(world):
     mira, jonas = world.pair(has_worker=True, **PHONE)
     mira.tell(jonas, "Hello")
@@ -577,6 +593,7 @@ def test_what_is_shared_to_roost_becomes_a_draft(world):
     mira.see("dialog", "Nothing has arrived")
 
 
+@pytest.mark.slow
 def test_a_share_has_limits_and_waits_for_an_answer(world):
     mira = world.person("mira", has_worker=True)
     mira.make_group("Notes")
@@ -610,6 +627,7 @@ def test_a_share_has_limits_and_waits_for_an_answer(world):
     until("no share waits", lambda: act(mira, WAITING) is None)
 
 
+@pytest.mark.slow
 def test_what_is_shared_ends_with_the_login(world):
     mira = world.person("mira", has_worker=True)
     mira.wait_for_worker()

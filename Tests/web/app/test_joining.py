@@ -97,6 +97,7 @@ def confirm(tab, subject):
     tab.see("dialog", "Confirmed")
 
 
+@pytest.mark.slow
 def test_invitations_reports_and_a_new_holder(world):
     mira = visit(world, "mira")
     look(mira, "by-invitation", ".card", "You need an invitation")
@@ -204,6 +205,7 @@ def test_a_login_at_the_provider_gives_an_account_and_no_keys(world):
     third.see("h1", "Is it you, ada?")
 
 
+@pytest.mark.slow
 def test_a_groups_link_outlasts_a_login_at_the_provider(world):
     vera = visit(world, "vera", link_of(world, "invite")).sign_up()
     vera.go(f"chat/{vera.make_group('Choir')}/details")
@@ -270,6 +272,7 @@ def test_a_browser_keeps_its_keys_and_messages_when_its_login_ends(world, monkey
     ines.see("p", "the server has removed it")
 
 
+@pytest.mark.slow
 def test_a_reset_link_works_once_also_where_passwords_are_off(world, monkeypatch):
     operate(world, "user", "add", "olga", "--password", "forgotten by now")
     operate(world, "sign-up", "closed")

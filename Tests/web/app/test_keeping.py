@@ -2,6 +2,8 @@
 
 import zipfile
 
+import pytest
+
 from harness import build
 
 from . import years
@@ -40,6 +42,7 @@ def has_copies(tab, count):
     until(f"{count} copies", lambda: tab.page.evaluate(CACHED) == count)
 
 
+@pytest.mark.slow
 def test_any_member_with_a_copy_supplies_an_expired_file(world):
     mira, jonas, ada = (world.person(name) for name in ("mira", "jonas", "ada"))
     otto = Terminal(world, world.new_name("otto"), "--register")
@@ -76,6 +79,7 @@ def test_any_member_with_a_copy_supplies_an_expired_file(world):
         has_copies(tab, 0)
 
 
+@pytest.mark.slow
 def test_a_transfer_goes_on_after_a_closed_tab_a_lost_network_and_a_full_device(world):
     old, jonas = world.pair()
     old.go("")
@@ -147,6 +151,7 @@ def test_a_device_without_the_history_is_named_at_the_logout_and_gets_it_later(w
     until("both messages", lambda: new.texts() == ["First", "Second"])
 
 
+@pytest.mark.slow
 def test_a_second_transfer_brings_freed_files_names_deleted_messages_and_can_be_stopped(world):
     old, jonas = world.person("mira"), Account(world, "jonas")
     years.fill(old, [jonas.name], 10, 2)
@@ -310,6 +315,7 @@ def test_a_full_device_leads_to_the_storage_and_loses_nothing(world):
     same(years.summary(mira)[0], 11)
 
 
+@pytest.mark.slow
 def test_a_full_backup_is_told_before_at_the_logout_and_after_a_recovery(start_cluster, world_of):
     world = world_of(start_cluster(1, options=["--media-backup-mib", "2"], slots=8))
     mira, jonas, ada = world.person("mira"), Account(world, "jonas"), Account(world, "ada")
@@ -345,6 +351,7 @@ def test_a_full_backup_is_told_before_at_the_logout_and_after_a_recovery(start_c
     new.see("dialog", "14 messages are back")
 
 
+@pytest.mark.slow
 def test_a_file_without_room_does_not_keep_a_smaller_one_out_of_the_backup(start_cluster, world_of):
     world = world_of(start_cluster(1, options=["--media-backup-mib", "1"], slots=8))
     mira = world.person("mira")
@@ -355,6 +362,7 @@ def test_a_file_without_room_does_not_keep_a_smaller_one_out_of_the_backup(start
     make_code(mira, "1 file is not in your backup")
 
 
+@pytest.mark.slow
 def test_a_backup_and_a_recovery_go_on_after_a_break_and_follow_changes(world):
     mira, jonas = world.person("mira"), Account(world, "jonas")
     # The last part has 100.
@@ -408,6 +416,7 @@ def test_a_backup_and_a_recovery_go_on_after_a_break_and_follow_changes(world):
     same(years.summary(new), history)
 
 
+@pytest.mark.slow
 def test_an_export_has_the_files_and_quotes_what_is_answered(world):
     mira, jonas = world.pair()
     years.load_on_demand(mira)

@@ -1,5 +1,7 @@
 """The page in other languages than English."""
 
+import pytest
+
 from .devtools import Phone
 from .review import review
 from .world import same
@@ -7,6 +9,7 @@ from .world import same
 LANGUAGE = "[document.documentElement.lang, document.dir]"
 
 
+@pytest.mark.slow
 def test_the_browsers_language_and_another_by_choice(world):
     mira, jonas = world.visit(world.new_name("mira"), locale="de-AT"), world.person("jonas", locale="fr-FR")
     mira.log_in().see("[role=alert]", "Name oder Passwort")
@@ -41,6 +44,7 @@ def test_english_stands_in_for_a_catalog_that_does_not_come(world):
     same(mira.page.evaluate(LANGUAGE), ["en", "ltr"])
 
 
+@pytest.mark.slow
 def test_a_push_speaks_the_chosen_language(world):
     mira = Phone(world, "mira")
     mira.page.evaluate("import('/languages/choice.js').then(({ saveChoice }) => saveChoice('de'))")

@@ -1,5 +1,7 @@
 """What the first screen loads, and how the rest follows."""
 
+import pytest
+
 from .world import nodes
 
 FIRST_SCREEN_BYTES_MAX = 150_000
@@ -37,6 +39,7 @@ def test_the_first_screen_is_small(world):
     measure("list of chats", ".list .row", with_catalog=False)
 
 
+@pytest.mark.slow
 def test_unseen_screens_and_languages_open_offline(world):
     mira = world.person("mira", has_worker=True)
     mira.wait_for_worker()
@@ -49,6 +52,7 @@ def test_unseen_screens_and_languages_open_offline(world):
     mira.see("#group-name")
 
 
+@pytest.mark.slow
 def test_a_screen_that_cannot_be_loaded_says_so(world):
     mira = world.person("mira", script=HELD_WORKER, has_worker=True)
     mira.context.route("**/screens/list/search.js", lambda route: route.abort())

@@ -70,6 +70,7 @@ def test_a_confirmation_covers_nothing_later_and_needs_the_server(world):
     assert mira.find("dialog").count() == 0
 
 
+@pytest.mark.slow
 def test_the_logout_beside_another_device_names_what_the_backup_lacks(start_cluster, world_of):
     world = world_of(start_cluster(1, options=["--media-backup-mib", "1"], slots=8))
     mira = world.person("mira")
@@ -99,6 +100,7 @@ def test_a_backup_that_the_server_does_not_show_has_no_copy(world):
     assert "last copy" in warning()
 
 
+@pytest.mark.slow
 def test_the_card_of_chats_that_have_come_does_not_pass_for_those_that_go(world):
     mira = world.person("mira")
     second, _ = with_a_copy(world, mira)

@@ -1,5 +1,7 @@
 """A chat that is too long to draw at once."""
 
+import pytest
+
 from .world import Terminal, same
 
 COUNT = 620
@@ -24,6 +26,7 @@ def scroll(tab, to, number):
     tab.until(f"(document.querySelector('.log').scrollTop = {to}, {NUMBERS}.includes({number}))")
 
 
+@pytest.mark.slow
 def test_a_chat_opens_at_the_first_unread_message_and_at_any_result(world):
     mira = world.person("mira")
     bob = Terminal(world, world.new_name("bob"), "--register", "--to", mira.name)

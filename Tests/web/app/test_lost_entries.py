@@ -1,5 +1,7 @@
 """A restore loses the removal or the addition of a device."""
 
+import pytest
+
 from operators.test_identities import OlderBackup
 
 from .test_recovery import act, link
@@ -18,6 +20,7 @@ def test_a_lost_removal_returns_with_its_proof(start_cluster, world_of):
     until("the removal", lambda: len(second.api("GET", "devices")["devices"]) == 1)
 
 
+@pytest.mark.slow
 def test_the_message_of_a_device_from_the_lost_time_is_marked(start_cluster, world_of):
     world = world_of(start_cluster(1, slots=8))
     first, reader = world.pair()

@@ -1,5 +1,7 @@
 """What authors and readers see when a message does not arrive."""
 
+import pytest
+
 from .world import Tab, Terminal, same
 
 
@@ -41,6 +43,7 @@ def test_lost_phone(world):
     mira.tick("Bring bread", "Not delivered")
 
 
+@pytest.mark.slow
 def test_a_group_message_expires_for_members(world):
     mira, jonas = world.pair()
     jonas.api("PATCH", "me", {"privacy": {"presence": "nobody"}})
@@ -63,6 +66,7 @@ def test_a_group_message_expires_for_members(world):
     mira.see(".seen", f"It disappeared before {bob.name} and {jonas.name} had it")
 
 
+@pytest.mark.slow
 def test_late_member_gets_the_lifetime(world):
     mira, jonas = world.pair()
     group = mira.make_group("Sunday table", jonas)

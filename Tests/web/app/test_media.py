@@ -3,6 +3,8 @@
 import io
 import wave
 
+import pytest
+
 from . import films, photos, playing, years
 from .photos import Image
 from .review import review
@@ -28,6 +30,7 @@ SWIPE = """(by) => {
 }"""
 
 
+@pytest.mark.slow
 def test_voice_messages(world):
     mira, jonas = world.pair(script=KEEPS_MICROPHONE)
     mira.tell(jonas, "Listen")
@@ -68,6 +71,7 @@ def test_voice_messages(world):
     review(mira, "voice", lambda tab: tab.see(".tray .sound"))
 
 
+@pytest.mark.slow
 def test_files_of_the_terminal_play_or_say_why_not(world):
     mira = world.person("mira")
     bob = Terminal(world, world.new_name("bob"), "--register", "--to", mira.name)
@@ -143,6 +147,7 @@ def test_photos_are_scaled_or_converted(world):
             person.see(".msg[data-key] .file", path.name)
 
 
+@pytest.mark.slow
 def test_an_album_and_the_gallery(world):
     mira, jonas = world.pair(**PHONE)
     jonas.page.evaluate(holding("/files/video.js", 8000))
@@ -199,6 +204,7 @@ def test_a_photo_comes_by_itself_after_an_outage(world):
     mira.see_no(".photo .problem:not(:empty)")
 
 
+@pytest.mark.slow
 def test_a_video_plays_in_parts(world):
     mira, jonas = world.pair(has_worker=True)
     years.load_on_demand(mira)
@@ -220,6 +226,7 @@ def test_a_video_plays_in_parts(world):
         assert "no longer has this file" in mira.until("document.querySelector('.viewer [role=alert]')?.textContent")
 
 
+@pytest.mark.slow
 def test_pictures_of_people_and_groups(world):
     mira, jonas = world.pair()
     mira.tell(jonas, "Hello")

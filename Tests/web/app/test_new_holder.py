@@ -2,10 +2,13 @@
 
 import json
 
+import pytest
+
 from .test_joining import operate
 from .test_recovery import link
 
 
+@pytest.mark.slow
 def test_a_former_holders_words_do_not_stand_under_the_next_ones_name(world):
     mira, former = world.person("mira"), world.person("sam")
     group = mira.make_group("Team", former)
@@ -98,6 +101,7 @@ def test_the_next_holder_gets_none_of_the_chats_in_the_leavers_browser(world):
     assert tab.page.evaluate("(name) => document.querySelector('.app').home.client.entries(name, 99)", mira.name) == []
 
 
+@pytest.mark.slow
 def test_a_first_file_that_was_chosen_before_the_release_waits(world):
     mira, former = world.person("mira"), world.person("sam")
     mira.open_chat(former.name)

@@ -176,6 +176,7 @@ def test_a_link_does_nothing_that_the_person_has_not_read_and_chosen(world):
     anna.see(".side .hint", "works only for people with an account")
 
 
+@pytest.mark.slow
 def test_both_sides_are_told_where_a_link_gives_no_account(world):
     anna = person(world, "anna", "Anna")
     group = anna.make_group("Club")
@@ -215,6 +216,7 @@ def test_both_sides_are_told_where_a_link_gives_no_account(world):
     olga.see(".room h1", "Club")
 
 
+@pytest.mark.slow
 def test_groups_are_made_of_people_whom_one_knows(world):
     anna, rosa = person(world, "ab1", "Anna Berg"), Account(world, "r47", "Grandma Rosa")
     ben, carl = person(world, "b2", "Ben Berg"), Account(world, "c3", "Carl")
@@ -238,6 +240,7 @@ def test_groups_are_made_of_people_whom_one_knows(world):
     ben.see(".side", "4 members")
 
 
+@pytest.mark.slow
 def test_a_member_is_offered_for_a_mention_a_forward_and_beside_a_namesake(world):
     anna, rosa, stranger = person(world, "ab1", "Anna"), person(world, "r47", "Grandma Rósa"), Account(world, "grand")
     anna.make_group("Family", rosa)
@@ -260,6 +263,7 @@ def test_a_member_is_offered_for_a_mention_a_forward_and_beside_a_namesake(world
     assert anna.page.url.endswith("#/new")
 
 
+@pytest.mark.slow
 def test_an_invitation_opens_the_chat_and_each_may_add_the_other(world):
     anna = person(world, "anna", "Anna Berg")
     operate(world, "sign-up", "invitation", "--users-invite")
@@ -285,6 +289,7 @@ def test_an_invitation_opens_the_chat_and_each_may_add_the_other(world):
     eve.see(".room h1", "Anna Berg")
 
 
+@pytest.mark.slow
 def test_ones_own_link_opens_a_chat(world):
     anna, ben = person(world, "anna", "Anna Berg"), person(world, "ben", "Ben")
     review(anna, "new-chat", showing("new", ".list a.row"))
@@ -310,6 +315,7 @@ def test_ones_own_link_opens_a_chat(world):
     world.visit("late", url=link).see(".card", "Ask its sender")
 
 
+@pytest.mark.slow
 def test_an_invitation_does_not_vouch_for_another_group_of_the_same_name(world):
     anna, mallory = person(world, "anna", "Anna"), person(world, "mallory", "Mallory")
     operate(world, "sign-up", "invitation", "--users-invite")
@@ -327,6 +333,7 @@ def test_an_invitation_does_not_vouch_for_another_group_of_the_same_name(world):
         same(len(mallory.api("GET", f"groups/{false}")["members"]), members)
 
 
+@pytest.mark.slow
 def test_a_failed_lookup_opens_nobodys_chat(world):
     anna, joanna = person(world, "ab1", "Berg"), Account(world, "j5", "Joanna +4915112345678")
     anna.make_group("Family", joanna)
@@ -352,6 +359,7 @@ def test_a_failed_lookup_opens_nobodys_chat(world):
         assert anna.page.url.endswith("#/new")
 
 
+@pytest.mark.slow
 def test_a_choice_of_nobody_is_refused(world):
     anna, ben, carl = person(world, "anna", "Anna"), Account(world, "ben", "Ben"), Account(world, "carl", "Carl")
     anna.make_group("Family", ben)
@@ -391,6 +399,7 @@ def test_a_stored_link_opens_with_its_invitation(world):
     anna.see(".side .link", f"{group}/{sample['link']['secret']}%23/join/invite={sample['link']['invitation']['code']}")
 
 
+@pytest.mark.slow
 def test_a_groups_invitation_lets_no_stranger_raise_the_contact_question(world):
     anna, eve = person(world, "anna", "Anna"), person(world, "eve", "Eve")
     operate(world, "sign-up", "invitation", "--users-invite")
@@ -405,6 +414,7 @@ def test_a_groups_invitation_lets_no_stranger_raise_the_contact_question(world):
     same(anna.find("dialog").count(), 0)
 
 
+@pytest.mark.slow
 def test_an_ended_link_says_whom_to_ask_where_links_give_no_accounts(world):
     anna = person(world, "anna", "Anna")
     link = make_link(anna, anna.make_group("Club"))
@@ -414,6 +424,7 @@ def test_an_ended_link_says_whom_to_ask_where_links_give_no_accounts(world):
     world.visit("late", url=link).see(".card", "an invitation from the people who run this server")
 
 
+@pytest.mark.slow
 def test_a_link_stays_until_its_admin_agrees_to_one_without_an_invitation(world):
     anna = person(world, "anna", "Anna")
     club, choir = anna.make_group("Club"), anna.make_group("Choir")
@@ -438,6 +449,7 @@ def test_a_link_stays_until_its_admin_agrees_to_one_without_an_invitation(world)
     review(anna, "invitations-with-group", showing("settings/invite", ".page .row:has-text('Choir')"))
 
 
+@pytest.mark.slow
 def test_a_pasted_link_keeps_its_name_and_its_server(world):
     dotted, ben = person(world, "dot.", "Dotted"), person(world, "ben", "Ben")
     dotted.go("settings/link")
@@ -463,6 +475,7 @@ def test_a_pasted_link_keeps_its_name_and_its_server(world):
     assert "secret" not in late.page.url
 
 
+@pytest.mark.slow
 def test_a_contact_without_a_chat_is_offered_for_a_forward(world):
     anna, ben = person(world, "anna", "Anna"), person(world, "ben", "Ben")
     anna.api("PUT", f"contacts/{ben.name}")

@@ -35,6 +35,7 @@ def test_photo_and_offline_with_a_reload(world):
         same(person.texts(), ["One is blue", "Before the reload", "After the reload"])
 
 
+@pytest.mark.slow
 def test_upload_continues_after_a_reload(world):
     # Before the reload, the second request of an upload hangs.
     mira, jonas = world.pair(script="""{
@@ -109,6 +110,7 @@ def test_every_node_restarts_during_a_conversation(world):
             same([text for text in reader.texts() if text.startswith(writer.name)], texts)
 
 
+@pytest.mark.slow
 def test_an_expired_file_comes_back_from_its_sender(world):
     mira, jonas = world.pair()
     years.load_on_demand(jonas)

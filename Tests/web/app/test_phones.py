@@ -1,5 +1,7 @@
 """Phones as they are: frozen tabs, Apple's rules, and keys that cannot be read again."""
 
+import pytest
+
 from .world import PHONE, same, until
 from .devtools import phone_and_friend
 
@@ -117,6 +119,7 @@ def test_a_push_shows_its_message_while_a_tab_is_frozen(world):
             "Is it ready?", "Almost", "Soup at eight", "I am coming", "Bring bread", "And cheese", "Good"])
 
 
+@pytest.mark.slow
 def test_every_push_from_apple_shows_a_notification(world):
     mira, jonas = phone_and_friend(world)
     mira.page.goto(mira.url + "art/icon.svg")
@@ -136,6 +139,7 @@ def test_every_push_from_apple_shows_a_notification(world):
     mira.shows("Messages may be waiting")
 
 
+@pytest.mark.slow
 def test_a_push_reports_what_it_cannot_open(world):
     """Without the report there is no `ack`, and the nodes would push again for the same message."""
     mira, jonas = phone_and_friend(world)
@@ -150,6 +154,7 @@ def test_a_push_reports_what_it_cannot_open(world):
     jonas.tick("Nearly", "Sent")
 
 
+@pytest.mark.slow
 def test_safari_subscribes_in_the_tap(world):
     mira = world.person("mira", script=f"{{ {SAFARI} }}", has_worker=True)
     mira.until("window.hasKey")
@@ -160,6 +165,7 @@ def test_safari_subscribes_in_the_tap(world):
     same((calls[0], "unsubscribe" in calls), ("change", False))
 
 
+@pytest.mark.slow
 def test_an_iphone_in_safari_and_on_the_home_screen(world):
     mira, jonas = world.visit(world.new_name("mira"), **IPHONE), world.person("jonas")
     mira.see(".card", "home screen first")
@@ -190,6 +196,7 @@ def test_an_iphone_in_safari_and_on_the_home_screen(world):
     mira.see(".msg", "Come in")
 
 
+@pytest.mark.slow
 def test_keys_that_cannot_be_read_again(world):
     """WebKit reads the keys that release 0.2 has stored there as null."""
     mira, jonas = world.pair()
@@ -221,6 +228,7 @@ def test_a_tab_that_cannot_start_says_so(world):
     mira.see(".banner", "no locks")
 
 
+@pytest.mark.slow
 def test_groups_are_listed_after_a_new_identity(world):
     mira, jonas = world.pair()
     group = mira.make_group("Sunday table", jonas)

@@ -2,6 +2,8 @@
 
 import base64
 
+import pytest
+
 from . import photos
 from .world import PHONE, same, until
 from PIL import ImageCms
@@ -50,6 +52,7 @@ def test_every_format_loses_its_metadata_and_nothing_else(world):
         same(clean(path.read_bytes()[:30]), None)
 
 
+@pytest.mark.slow
 def test_the_original_is_a_choice_and_other_formats_get_a_warning(world):
     mira, jonas = world.pair(**PHONE)
     photo = photos.take(world.folder, "hen.jpg")
@@ -92,6 +95,7 @@ def test_files_end_with_their_messages(world):
     until("the erased files to go", lambda: [status_of(jonas, path) for path in erased] == [404, 404])
 
 
+@pytest.mark.slow
 def test_a_file_that_disappears_is_kept_for_a_day(world):
     mira, jonas = world.pair()
     mira.go(f"chat/{jonas.name}/details")
@@ -120,6 +124,7 @@ def test_deleting_the_account_deletes_the_chats(world):
     assert f"roost {mira.name}" not in mira.page.evaluate(DATABASES), "the chats are still there"
 
 
+@pytest.mark.slow
 def test_work_that_ends_after_a_logout(world):
     mira, jonas = world.pair()
     mira.page.evaluate("""() => {
@@ -145,6 +150,7 @@ def test_work_that_ends_after_a_logout(world):
     assert f"roost {mira.name}" not in mira.page.evaluate(DATABASES), "the chats are back"
 
 
+@pytest.mark.slow
 def test_two_people_with_one_name(world):
     mira, jonas, dora = world.person("mira", **PHONE), world.person("jonas"), world.person("dora")
     for person in jonas, dora:
@@ -161,6 +167,7 @@ def test_two_people_with_one_name(world):
         mira.see(".room .last", f"Jonas Feld (@{person.name})")
 
 
+@pytest.mark.slow
 def test_a_file_that_hides_its_ending(world):
     mira, jonas = world.pair()
     mira.attach({"name": "invoice\u202efdp.exe", "mimeType": "application/pdf", "buffer": b"MZ"})

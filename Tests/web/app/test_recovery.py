@@ -160,6 +160,7 @@ def test_lose_the_phone_and_keep_everything(world):
     same(found.stdout, b"")
 
 
+@pytest.mark.slow
 def test_a_recovery_that_a_restore_has_lost_can_be_repeated(start_cluster, world_of):
     world = world_of(start_cluster(1, slots=8))
     mira, jonas = world.pair()
@@ -241,6 +242,7 @@ def test_recovery_in_arabic_has_no_barriers(world):
     review(new, "recovery-done")
 
 
+@pytest.mark.slow
 def test_two_devices_a_replaced_code_and_a_forgotten_password(world):
     mira, jonas = world.pair()
     for text in "Kept", "Regretted":
@@ -325,6 +327,7 @@ def test_a_new_code_takes_over_the_backup_of_a_removed_device(world):
     same([entry[1] for entry in act(recover(world, second.name, code), HISTORY, chat)], ["Marmalade 0: ", "Both"])
 
 
+@pytest.mark.slow
 def test_an_ended_code_brings_the_chats_to_a_new_identity(world):
     second, chat, old_code = with_two_backups(world)
     act(second, "await home.client.remove({ ...home.chats.get(value).last, type: 'gone' })", chat)

@@ -1,5 +1,7 @@
 """axe checks every screen of the tour."""
 
+import pytest
+
 from .review import barriers
 from .screens import tour
 from .world import DESKTOP
@@ -7,6 +9,7 @@ from .world import DESKTOP
 NODES = 3
 
 
+@pytest.mark.slow
 def test_axe_finds_nothing_on_any_screen(world):
     found = []
     for number, (name, tab) in enumerate(tour(world)):

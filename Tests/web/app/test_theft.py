@@ -2,6 +2,8 @@
 
 import json
 
+import pytest
+
 from harness.http_client import request
 from harness.operating import finish
 
@@ -130,6 +132,7 @@ def test_a_stolen_phone_and_a_linked_device(world):
     same(act(mira, "return [home.watch.isPasswordNew, home.watch.known.newLogins]"), [False, []])
 
 
+@pytest.mark.slow
 def test_earlier_versions_undo_the_deletions_of_a_stolen_phone(world):
     mira, jonas = world.pair()
     jonas.tell(mira, "His")
@@ -174,6 +177,7 @@ def test_earlier_versions_undo_the_deletions_of_a_stolen_phone(world):
     same([texts(new), bring_back(new)], [[], ["His", "Hers"]])
 
 
+@pytest.mark.slow
 def test_the_guide_leads_on_after_a_password_without_the_code(world):
     mira = world.person("mira", **PHONE)
     code = make_code(link(world, mira))
