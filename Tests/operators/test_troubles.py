@@ -8,6 +8,7 @@ import signal
 import pytest
 
 from harness import network
+from harness.http_client import request
 from harness.nodes import Cluster, Node, register
 from harness.operating import admin_port, finish
 from harness.waiting import wait_for
@@ -121,6 +122,26 @@ def test_doctor_follows_the_settings_that_send_people_to_the_cluster(roost, star
         ]:
             settings.write_text(f"data: {node.folder / 'data'}\nlisten: {address}\n{setting}\n")
             assert text in finish(roost, "doctor", "--config", settings, code=None).stdout
+
+
+def test_a_node_that_the_others_cannot_dial_is_not_ready(roost, start_cluster):
+    first, _, node = start_cluster(3, slots=8).nodes
+    command = node.command
+    with network.free_ports() as nowhere:
+        node.kill()
+        node.command = [*command, "--advertise", f"127.0.0.1:{nowhere}"]
+        node.start()
+        node.wait_until_ready("/livez")
+        reason = f"other nodes do not connect to this one at 127.0.0.1:{nowhere}"
+        wait_for("the reason", lambda: reason in str(request("GET", node.url + "/readyz").json()))
+        assert request("GET", first.url + "/readyz").status == 200
+        check = roost, "status", "--check", "--data", first.folder / "data"
+        wait_for("the hint", lambda: f"it is not at 127.0.0.1:{nowhere}" in finish(*check, code=None).stdout)
+    node.kill()
+    node.command = command
+    node.start()
+    node.wait_until_ready()
+    register(node, "ada")
 
 
 def test_doctor_knows_the_address_of_a_restored_cluster_and_what_opens_it(roost, start_cluster, tmp_path):

@@ -47,8 +47,9 @@ struct RenamedPeople {
         }
         if let scope { notes.append("The import has searched for accounts under other names. \(scope)") }
         guard sheet.rows.contains(where: \.user.disabled), !others.isEmpty else { return notes }
-        let names: String = NameList.abridged(others.map(\.user))
-        return notes + ["These accounts have no good row, and stay active: \(names). Look for leavers there."]
+        let names: String = NameList.abridged(others.map(\.user), to: Self.namesMax)
+        let all: String = others.count > Self.namesMax ? ": roost user list has all accounts." : "."
+        return notes + ["These accounts have no good row, and stay active: \(names). Look for leavers there\(all)"]
     }
 
     private func note(_ row: UserSheet.Entry, _ name: String) -> String {

@@ -46,7 +46,8 @@ struct NodeOption: ParsableArguments {
             return try JSONDecoder().decode(Answer.self, from: Data(try await ask()))
         } catch ClientError.unreachable(let url, let reason) where data != nil {
             throw Refused(
-                "The node of \(data ?? "this directory") is not running (\(url): \(reason)). Start it: roost node")
+                "The node of \(data ?? "this directory") is not running (\(url): \(reason)). "
+                    + "Start it with its usual settings: roost node --config FILE, or its service")
         }
     }
 

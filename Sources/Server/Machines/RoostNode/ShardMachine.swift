@@ -286,6 +286,13 @@ public struct ShardMachine: Sendable {
         schedule(now: now)
     }
 
+    /// Handles a change of the nodes that this one reaches, but that have no link back.
+    public mutating func nodesSilent(_ peers: Set<NodeID>, now: Instant) {
+        reach.silent = peers
+        updateReachability(now: now)
+        schedule(now: now)
+    }
+
     /// Handles a node's restart: its old sessions are gone.
     public mutating func nodeRestarted(_ peer: NodeID, now: Instant, into actions: inout [ShardAction]) {
         replica.forgetSessions(of: peer, now: now)

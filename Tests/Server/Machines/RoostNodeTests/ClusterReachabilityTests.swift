@@ -50,6 +50,18 @@ import Testing
         #expect(shard.reachesMajority)
     }
 
+    @Test mutating func `a node that nobody can answer sends its clients away`() {
+        link(to: 1, isUp: true)
+        link(to: 2, isUp: true)
+        shard.nodesSilent([nodes[1]], now: now)
+        #expect(pass(.seconds(6)) == [] && shard.reachesMajority, "one of two is enough")
+        shard.nodesSilent([nodes[1], nodes[2]], now: now)
+        _ = shard.clientOpened(bearerToken: nil, now: now)
+        #expect(pass(.milliseconds(5100)) == [.unavailable] && !shard.reachesMajority)
+        shard.nodesSilent([nodes[2]], now: now)
+        #expect(shard.reachesMajority)
+    }
+
     @Test mutating func `a node that has lost both others for five seconds sends its clients away`() {
         link(to: 1, isUp: true)
         link(to: 2, isUp: true)

@@ -151,6 +151,12 @@ import Testing
         #expect(healed.survey(after: 125).headline == "All is well: 5 nodes, 50,000 accounts, 5,000 connections.")
     }
 
+    @Test func `a restored cluster does not vouch for the disk of its backup`() {
+        var scene = Scene()
+        scene.parts[0].backup = LastBackup(atMs: Scene.start)
+        #expect(scene.survey().headline.hasSuffix("Not checked yet: where the last backup is."))
+    }
+
     @Test func `a later backup ends the trouble of a run, also one of an earlier release`() {
         var scene = Scene()
         scene.backUp({ $0.failure = "no space" }, { $0.isOnNodeDisk = true })

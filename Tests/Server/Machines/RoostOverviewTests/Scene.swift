@@ -26,6 +26,7 @@ struct Scene {
                 path: "/srv/my data", freeBytes: 9, totalBytes: 9, reserveBytes: 1)
         }
         parts[0].backup = LastBackup(atMs: Self.start)
+        parts[0].backup?.target = "/mnt"
     }
 
     mutating func lose(_ absence: OverviewNode.Absence, _ places: Int...) {

@@ -12,6 +12,8 @@ struct ClusterReachability: Sendable {
     private(set) var state = State.seeking
     /// Nodes whose link is up, and those whose link is down. The others are still being dialled.
     private var links: [NodeID: Bool] = [:]
+    /// Nodes that have no link back to this one, so that their answers cannot arrive.
+    var silent: Set<NodeID> = []
     /// When to call ``tick(now:)`` next.
     private(set) var nextDeadline = Instant.distantFuture
 
@@ -45,7 +47,7 @@ struct ClusterReachability: Sendable {
     private func places(of owners: Owners, from node: NodeID) -> (up: UInt8, down: UInt8) {
         var (up, down): (UInt8, UInt8) = (0, 0)
         for (place, owner) in owners.enumerated() {
-            guard let isUp = owner == node ? true : links[owner] else { continue }
+            guard let isUp = owner == node ? true : silent.contains(owner) ? false : links[owner] else { continue }
             if isUp { up |= 1 << UInt8(place) } else { down |= 1 << UInt8(place) }
         }
         return (up, down)

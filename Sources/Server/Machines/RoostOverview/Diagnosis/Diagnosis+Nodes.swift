@@ -34,6 +34,10 @@ extension Diagnosis {
             // A node that still reads its log looks the same, and a restart would set it back.
             let dead: [OverviewNode] = away.filter { $0.absence == .stopped || $0.absence == .refused }
             (finding.advice, finding.command) = ("on \(dead.names), run", "sudo systemctl start roost")
+            if first.absence == .refused {
+                finding.hint = "If \(first.name) runs, it is not at \(first.address): run `roost doctor` there. "
+                    + (finding.hint ?? "")
+            }
         case .noRoute, .partition:
             finding.kind = .partition
             finding.advice = "check the network from \(view.node) with"

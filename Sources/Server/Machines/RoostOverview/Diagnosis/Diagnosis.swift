@@ -38,6 +38,8 @@ struct Diagnosis {
         let parts: [String?] = [
             unread.isEmpty ? nil : "the stored data of \(unread.names)",
             view.unknownLosses, view.backupKnown ? nil : "the last backup",
+            // A restored cluster knows only the time of its backup.
+            view.backup != nil && view.backup?.target == nil ? "where the last backup is" : nil,
         ]
         let text: String = parts.compactMap { $0 }.joined(separator: "; ")
         let hasBucket: Bool = members.contains { $0.figures?.hasBucket == true }

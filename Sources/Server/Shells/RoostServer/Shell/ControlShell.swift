@@ -41,6 +41,7 @@ final class ControlShell: @unchecked Sendable {
     /// Whether too few other nodes are reachable to serve clients. True after the start, until the shards have
     /// answered.
     private(set) var isCutOff = true
+    private var silent: SilentPeers = SilentPeers()
     private var comparing: RepeatedTask?
     private var clientAddresses: [NodeID: String] = [:]
     private var isClockWrong = false
@@ -164,8 +165,28 @@ final class ControlShell: @unchecked Sendable {
 
     /// Asks the shards whether they can reach enough other nodes. A stuck shard is not asked again until it answers.
     private func watchReach() -> EventLoopFuture<Void> {
-        let answers = shards.map { shard in shard.loop.submit { shard.reachesMajority } }
-        return EventLoopFuture.whenAllSucceed(answers, on: loop).map { [self] in noteReach($0) }
+        let answers: [EventLoopFuture<(reaches: Bool, heard: Set<NodeID>)>] = zip(shards, peers).map { shard, peers in
+            shard.loop.submit { (shard.reachesMajority, peers.takeHeard()) }
+        }
+        return EventLoopFuture.whenAllSucceed(answers, on: loop).map { [self] answers in
+            noteHeard(Set(answers.flatMap(\.heard)))
+            noteReach(answers.map(\.reaches))
+        }
+    }
+
+    private func noteHeard(_ heard: Set<NodeID>) {
+        let members: [NodeID] = machine.record?.members.map(\.id) ?? []
+        let linked: [NodeID] = members.filter { $0 != local.id && linkFailures[$0] == nil }
+        guard silent.endRound(linked: linked, heard: heard) else { return }
+        let nodes: Set<NodeID> = silent.nodes
+        if !nodes.isEmpty { logger.warning("\(silence)", metadata: ["nodes": "\(nodes.count)"]) }
+        for shard in shards {
+            shard.loop.execute { shard.stepInTurn { machine, _ in machine.nodesSilent(nodes, now: .now) } }
+        }
+    }
+
+    private var silence: String {
+        "other nodes do not connect to this one at \(local.address): check its advertise and the firewalls"
     }
 
     /// Notes for each shard whether it can reach enough other nodes.
@@ -192,7 +213,8 @@ final class ControlShell: @unchecked Sendable {
     private func publishHealth() {
         let hasRing = machine.record != nil
         // A node with its first ring is ready only once it has reached the others, so this reason is set first.
-        health.set(.reach, hasRing && isCutOff ? "cut off: this node cannot reach enough other nodes" : nil)
+        let cause: String = silent.nodes.isEmpty ? "this node cannot reach enough other nodes" : silence
+        health.set(.reach, hasRing && isCutOff ? "cut off: \(cause)" : nil)
         health.set(.ring, hasRing ? nil : "no ring yet: start all nodes, then run roost init on one of them")
         health.set(.stop, isDraining ? "stopping" : nil)
     }

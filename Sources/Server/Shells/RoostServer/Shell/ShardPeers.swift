@@ -20,6 +20,7 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
     private weak var control: ControlShell?
     private var cluster = ClusterID(high: 0, low: 0)
     private var boots: [NodeID: BootCounter] = [:]
+    private var heard: Set<NodeID> = []
     /// Messages of the current read for other shards of this node.
     private var inboxes: [[(peer: NodeID, message: PeerMessage)]] = []
     /// Messages of the current read from other regions.
@@ -91,7 +92,11 @@ final class ShardPeers: PeerPortDelegate, @unchecked Sendable {
 
     var durablePosition: UInt64 { identityGuard.durablePosition }
 
+    /// The nodes whose heartbeats have arrived since the last call.
+    func takeHeard() -> Set<NodeID> { exchange(&heard, with: []) }
+
     func received(position: UInt64, of peer: PeerHello) {
+        heard.insert(peer.node)
         let incarnation = NodeIncarnation(
             boot: peer.incarnation.boot, process: peer.incarnation.process, position: position)
         identityGuard.with { $0.record(incarnation, of: peer.node) }
