@@ -4,6 +4,7 @@ import itertools
 import re
 import shutil
 import signal
+import time
 
 import pytest
 
@@ -129,12 +130,16 @@ def test_a_node_that_the_others_cannot_dial_is_not_ready(roost, start_cluster):
     command = node.command
     with network.free_ports() as nowhere:
         node.kill()
+        links = (node.folder / "log").read_text().count("link up")
         node.command = [*command, "--advertise", f"127.0.0.1:{nowhere}"]
         node.start()
         node.wait_until_ready("/livez")
-        reason = f"other nodes do not connect to this one at 127.0.0.1:{nowhere}"
-        wait_for("the reason", lambda: reason in str(request("GET", node.url + "/readyz").json()))
-        assert request("GET", first.url + "/readyz").status == 200
+        wait_for("its own links", lambda: (node.folder / "log").read_text().count("link up") >= links + 2)
+        for _ in range(5):
+            assert request("GET", node.url + "/readyz").status == 503
+            assert request("GET", first.url + "/readyz").status == 200
+            time.sleep(0.2)
+        assert f"have not connected to this one at 127.0.0.1:{nowhere}" in request("GET", node.url + "/readyz").text
         check = roost, "status", "--check", "--data", first.folder / "data"
         wait_for("the hint", lambda: f"it is not at 127.0.0.1:{nowhere}" in finish(*check, code=None).stdout)
     node.kill()

@@ -25,7 +25,6 @@ def from_menu(icon):
     return show
 
 
-@pytest.mark.slow
 def test_polls_mentions_and_forwarding(world):
     mira, jonas = world.pair()
     jonas.api("PATCH", "me", {"displayName": "Dr. Jonas Feld"})

@@ -182,8 +182,8 @@ public struct StatusPage: Equatable, Sendable {
                 ]
             case "cutOff":
                 lines.append(
-                    "\(node.name) cannot reach enough other nodes and refuses clients. Check those nodes and the network."
-                )
+                    "\(node.name) has too few links to or from other nodes, and refuses clients. "
+                        + "Check those nodes, the network and its advertise.")
             case "stopped" where isMember:
                 lines += [
                     "\(node.name) was stopped. Start it again with the same data directory.",

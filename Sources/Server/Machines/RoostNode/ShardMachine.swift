@@ -286,9 +286,9 @@ public struct ShardMachine: Sendable {
         schedule(now: now)
     }
 
-    /// Handles a change of the nodes that this one reaches, but that have no link back.
-    public mutating func nodesSilent(_ peers: Set<NodeID>, now: Instant) {
-        reach.silent = peers
+    /// Handles a change of the nodes that have a link to this one.
+    public mutating func nodesHeard(_ peers: Set<NodeID>, now: Instant) {
+        reach.heard = peers
         updateReachability(now: now)
         schedule(now: now)
     }

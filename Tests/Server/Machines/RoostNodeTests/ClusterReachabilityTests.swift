@@ -51,14 +51,19 @@ import Testing
     }
 
     @Test mutating func `a node that nobody can answer sends its clients away`() {
+        shard.nodesHeard([], now: now)
         link(to: 1, isUp: true)
         link(to: 2, isUp: true)
-        shard.nodesSilent([nodes[1]], now: now)
+        #expect(!shard.reachesMajority, "nobody has dialled it yet")
+        shard.nodesHeard([nodes[2]], now: now)
         #expect(pass(.seconds(6)) == [] && shard.reachesMajority, "one of two is enough")
-        shard.nodesSilent([nodes[1], nodes[2]], now: now)
+        shard.nodesHeard([], now: now)
         _ = shard.clientOpened(bearerToken: nil, now: now)
         #expect(pass(.milliseconds(5100)) == [.unavailable] && !shard.reachesMajority)
-        shard.nodesSilent([nodes[2]], now: now)
+        link(to: 1, isUp: false)
+        link(to: 1, isUp: true)
+        #expect(!shard.reachesMajority, "its own links change nothing")
+        shard.nodesHeard([nodes[1]], now: now)
         #expect(shard.reachesMajority)
     }
 

@@ -12,8 +12,8 @@ struct ClusterReachability: Sendable {
     private(set) var state = State.seeking
     /// Nodes whose link is up, and those whose link is down. The others are still being dialled.
     private var links: [NodeID: Bool] = [:]
-    /// Nodes that have no link back to this one, so that their answers cannot arrive.
-    var silent: Set<NodeID> = []
+    /// The nodes with a link back to this one: only their answers can arrive. `nil` if all links work both ways.
+    var heard: Set<NodeID>?
     /// When to call ``tick(now:)`` next.
     private(set) var nextDeadline = Instant.distantFuture
 
@@ -41,13 +41,16 @@ struct ClusterReachability: Sendable {
 
     /// Whether the node is the first of the owners that is alive, and has a majority of them.
     func isLeader(_ node: NodeID, of owners: Owners) -> Bool {
+        // Not by `heard`: at each start, that lacks the first owner until it has dialled.
         owners.isQuorum(places(of: owners, from: node).up) && owners.current.first { links[$0] != false } == node
     }
+
+    private func link(to peer: NodeID) -> Bool? { heard?.contains(peer) == false ? false : links[peer] }
 
     private func places(of owners: Owners, from node: NodeID) -> (up: UInt8, down: UInt8) {
         var (up, down): (UInt8, UInt8) = (0, 0)
         for (place, owner) in owners.enumerated() {
-            guard let isUp = owner == node ? true : silent.contains(owner) ? false : links[owner] else { continue }
+            guard let isUp = owner == node ? true : link(to: owner) else { continue }
             if isUp { up |= 1 << UInt8(place) } else { down |= 1 << UInt8(place) }
         }
         return (up, down)

@@ -41,7 +41,7 @@ final class ControlShell: @unchecked Sendable {
     /// Whether too few other nodes are reachable to serve clients. True after the start, until the shards have
     /// answered.
     private(set) var isCutOff = true
-    private var silent: SilentPeers = SilentPeers()
+    private var heard: HeardPeers = HeardPeers()
     private var comparing: RepeatedTask?
     private var clientAddresses: [NodeID: String] = [:]
     private var isClockWrong = false
@@ -119,6 +119,8 @@ final class ControlShell: @unchecked Sendable {
     func start(_ gossip: GossipPort) {
         self.gossip = gossip
         answerStatusQuestions()
+        // Before the first link: this node is not ready until the others have dialled it.
+        shareHeard()
         step { machine, actions in machine.start(now: .now, into: &actions) }
         shareClientAddresses()
         keeping = loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { [weak self] _ in
@@ -169,24 +171,24 @@ final class ControlShell: @unchecked Sendable {
             shard.loop.submit { (shard.reachesMajority, peers.takeHeard()) }
         }
         return EventLoopFuture.whenAllSucceed(answers, on: loop).map { [self] answers in
-            noteHeard(Set(answers.flatMap(\.heard)))
+            if heard.endRound(heard: answers.flatMap(\.heard)) { shareHeard() }
             noteReach(answers.map(\.reaches))
         }
     }
 
-    private func noteHeard(_ heard: Set<NodeID>) {
-        let members: [NodeID] = machine.record?.members.map(\.id) ?? []
-        let linked: [NodeID] = members.filter { $0 != local.id && linkFailures[$0] == nil }
-        guard silent.endRound(linked: linked, heard: heard) else { return }
-        let nodes: Set<NodeID> = silent.nodes
-        if !nodes.isEmpty { logger.warning("\(silence)", metadata: ["nodes": "\(nodes.count)"]) }
+    private func shareHeard() {
         for shard in shards {
-            shard.loop.execute { shard.stepInTurn { machine, _ in machine.nodesSilent(nodes, now: .now) } }
+            shard.loop.execute { [nodes = heard.nodes] in
+                shard.stepInTurn { machine, _ in machine.nodesHeard(nodes, now: .now) }
+            }
         }
     }
 
-    private var silence: String {
-        "other nodes do not connect to this one at \(local.address): check its advertise and the firewalls"
+    private var causeOfCut: String {
+        let linked: [NodeID] = machine.record?.members.map(\.id).filter { linkFailures[$0] == nil } ?? []
+        return heard.nodes.union([local.id]).isSuperset(of: linked)
+            ? "this node cannot reach enough other nodes"
+            : "other nodes have not connected to this one at \(local.address): check its advertise and the firewalls"
     }
 
     /// Notes for each shard whether it can reach enough other nodes.
@@ -213,8 +215,7 @@ final class ControlShell: @unchecked Sendable {
     private func publishHealth() {
         let hasRing = machine.record != nil
         // A node with its first ring is ready only once it has reached the others, so this reason is set first.
-        let cause: String = silent.nodes.isEmpty ? "this node cannot reach enough other nodes" : silence
-        health.set(.reach, hasRing && isCutOff ? "cut off: \(cause)" : nil)
+        health.set(.reach, hasRing && isCutOff ? "cut off: \(causeOfCut)" : nil)
         health.set(.ring, hasRing ? nil : "no ring yet: start all nodes, then run roost init on one of them")
         health.set(.stop, isDraining ? "stopping" : nil)
     }
