@@ -85,7 +85,7 @@ class Run:
             if test.matches and any(subjects.contains(place, test.place) for place in places)
             and unwanted.isdisjoint(test.markers) and not (self.options.quick and test.runs_roost)]
         if not tests:
-            raise SystemExit("No test matches. Check --filter and --quick. Some tests need --long; --all omits slow ones")
+            raise SystemExit("No test matches. Check --filter and --quick. Some need --long; --all omits slow ones")
         order = list(subjects.SUBJECTS)
         return sorted(tests, key=lambda test: order.index(subjects.subject_of(test.place).name))
 

@@ -35,8 +35,8 @@ extension Diagnosis {
             let dead: [OverviewNode] = away.filter { $0.absence == .stopped || $0.absence == .refused }
             (finding.advice, finding.command) = ("on \(dead.names), run", "sudo systemctl start roost")
             if first.absence == .refused {
-                finding.hint = "If \(first.name) runs, it is not at \(first.address): run `roost doctor` there. "
-                    + (finding.hint ?? "")
+                let moved: String = "If \(first.name) runs, it is not at \(first.address): run `roost doctor` there."
+                finding.hint = "\(moved) \(finding.hint ?? "")"
             }
         case .noRoute, .partition:
             finding.kind = .partition
