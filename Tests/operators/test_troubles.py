@@ -4,7 +4,6 @@ import itertools
 import re
 import shutil
 import signal
-import time
 
 import pytest
 
@@ -126,7 +125,11 @@ def test_doctor_follows_the_settings_that_send_people_to_the_cluster(roost, star
 
 
 def test_a_node_that_the_others_cannot_dial_is_not_ready(roost, start_cluster):
-    first, _, node = start_cluster(3, slots=8).nodes
+    first, second, node = start_cluster(3, slots=8).nodes
+
+    def ask(asked, *words, code=None):
+        return finish(roost, *words, "--data", asked.folder / "data", code=code).stdout
+
     command = node.command
     with network.free_ports() as nowhere:
         node.kill()
@@ -135,13 +138,17 @@ def test_a_node_that_the_others_cannot_dial_is_not_ready(roost, start_cluster):
         node.start()
         node.wait_until_ready("/livez")
         wait_for("its own links", lambda: (node.folder / "log").read_text().count("link up") >= links + 2)
-        for _ in range(5):
-            assert request("GET", node.url + "/readyz").status == 503
-            assert request("GET", first.url + "/readyz").status == 200
-            time.sleep(0.2)
-        assert f"have not connected to this one at 127.0.0.1:{nowhere}" in request("GET", node.url + "/readyz").text
-        check = roost, "status", "--check", "--data", first.folder / "data"
-        wait_for("the hint", lambda: f"it is not at 127.0.0.1:{nowhere}" in finish(*check, code=None).stdout)
+        reason = f"have not connected to this one at 127.0.0.1:{nowhere}"
+        wait_for("the reason", lambda: reason in request("GET", node.url + "/readyz").text)
+        wait_for("the hint", lambda: f"check its advertise (127.0.0.1:{nowhere})" in ask(first, "status", "--check"))
+        assert [request("GET", one.url + "/readyz").status for one in (first, node)] == [200, 503]
+        assert "no user is served through n2" in ask(node, "status", "--check", code=2)
+        for asked in first, second, node:
+            assert "n1 must not stop" in ask(asked, "node", "safe-to-stop", "n1", code=1)
+        second.kill()
+        said = wait_for("the absence", lambda: re.search(".*n1 is not running.*", ask(node, "status", "--check")))
+        assert "everybody is served" not in said[0]
+        second.start()
     node.kill()
     node.command = command
     node.start()

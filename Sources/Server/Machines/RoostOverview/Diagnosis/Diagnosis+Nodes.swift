@@ -2,8 +2,12 @@ import RoostCore
 
 /// Problems of nodes and of the network between them.
 extension Diagnosis {
-    /// The figures of slots do not show that a damaged copy answers nothing.
-    var reassurance: String { members.contains { $0.slotsQuarantined > 0 } ? "" : ", but everybody is served" }
+    /// The figures of slots do not show that a damaged copy answers nothing, or that a linked node is silent.
+    var reassurance: String {
+        late.isEmpty && !members.contains { $0.slotsQuarantined > 0 } ? ", but everybody is served" : ""
+    }
+
+    private var late: [OverviewNode] { members.filter { !$0.answers && $0.absence == nil } }
 
     /// All absent members in one finding, because only together they explain the effect.
     var absence: Finding? {
@@ -35,7 +39,7 @@ extension Diagnosis {
             let dead: [OverviewNode] = away.filter { $0.absence == .stopped || $0.absence == .refused }
             (finding.advice, finding.command) = ("on \(dead.names), run", "sudo systemctl start roost")
             if first.absence == .refused {
-                let moved: String = "If \(first.name) runs, it is not at \(first.address): run `roost doctor` there."
+                let moved: String = "If \(first.name) has started, check its advertise (\(first.address)) and firewall."
                 finding.hint = "\(moved) \(finding.hint ?? "")"
             }
         case .noRoute, .partition:
@@ -79,8 +83,14 @@ extension Diagnosis {
     }
 
     var slowNode: Finding? {
-        let late: [OverviewNode] = members.filter { !$0.answers && $0.absence == nil }
         guard !late.isEmpty else { return nil }
+        if let own = members.first(where: { $0.name == view.node && $0.state == "cutOff" }) {
+            return Finding(
+                kind: .slowNode, severity: .critical, nodes: [own],
+                cause: "\(own.name) reaches \(late.names), but gets no answer",
+                effect: "no user is served through \(own.name)",
+                advice: "check that they can connect to \(own.address), with", command: "roost doctor")
+        }
         let isCovered: Bool = 2 * (late.count + view.away.count) < view.slots.copies
         return Finding(
             kind: .slowNode, severity: isCovered ? .notice : .warning, nodes: late,

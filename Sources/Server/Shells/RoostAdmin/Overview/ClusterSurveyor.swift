@@ -90,7 +90,7 @@ actor ClusterSurveyor {
         await inheritMemory(from: record?.members.map(\.id) ?? [], parts, uptimeMs: ownPart.figures.uptimeMs)
         parts[own.description] = ownPart
 
-        let silent: [NodeID] = statuses.filter { !$0.isAnswer }.map(\.id)
+        let silent: [NodeID] = statuses.filter { !$0.keepsItsCopies }.map(\.id)
         if ring?.figures.epoch != record?.number || ring?.silent != silent {
             ring = record.map { RingSurvey($0, silent: silent) }
         }

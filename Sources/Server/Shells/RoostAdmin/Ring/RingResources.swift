@@ -64,7 +64,9 @@ struct RingResources: AdminFeature {
     }
 
     private func safety(of name: String) async throws(Denial) -> SafeToStopAnswer {
-        let (record, dead) = await control.read { ($0.record, $0.deadMembers) }
+        let statuses: [NodeStatus] = await control.statuses(isExact: false)
+        let (record, gone) = await control.read { ($0.record, $0.deadMembers) }
+        let dead: [NodeID] = gone + statuses.filter { !$0.keepsItsCopies }.map(\.id)
         guard let record else { throw .noRing }
         guard let member = record.members.first(where: { $0.name == name }) else {
             throw Denial(.notAMember(name))
@@ -76,6 +78,6 @@ struct RingResources: AdminFeature {
             node: name, StopSafety(of: member.id, in: RingTable(record), dead: dead.filter { $0 != member.id }),
             dead: away, members: record.members.count
         ).considering(drained: running.filter { drained.contains($0.id) }.map(\.name), running: running.map(\.name))
-            .considering(repairsIn: await control.statuses(isExact: false))
+            .considering(repairsIn: statuses)
     }
 }

@@ -87,7 +87,8 @@ final class NodeHealth: HealthService {
         let former: [ClusterID] = record.regions.map(\.origin).filter { $0 != record.origin && !regions.contains($0) }
         state.withLock { ($0.cluster, $0.regions, $0.formerRegions) = (record.origin, regions, former) }
         if !isRestoring, record.restoration != nil || !record.regions.isEmpty { changes.yield() }
-        set(.restore, isRestoring ? "a restore is under way: if roost restore has stopped, run it again" : nil)
+        let advice: String = "if roost restore has stopped, run it again. After --closed, run roost reopen"
+        set(.restore, isRestoring ? "a restore is under way: \(advice)" : nil)
     }
 
     func set(closedRegions: [ClusterID]) { state.withLock { $0.closedRegions = closedRegions } }

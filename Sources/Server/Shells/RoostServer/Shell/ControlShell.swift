@@ -216,7 +216,8 @@ final class ControlShell: @unchecked Sendable {
         let hasRing = machine.record != nil
         // A node with its first ring is ready only once it has reached the others, so this reason is set first.
         health.set(.reach, hasRing && isCutOff ? "cut off: \(causeOfCut)" : nil)
-        health.set(.ring, hasRing ? nil : "no ring yet: start all nodes, then run roost init on one of them")
+        let ways: String = "run roost init for a new cluster, roost add to join one, or roost restore for a lost one"
+        health.set(.ring, hasRing ? nil : "no ring yet: \(ways)")
         health.set(.stop, isDraining ? "stopping" : nil)
     }
 
