@@ -12,7 +12,7 @@ const neverTranslated =
     /^(Roost( \{\})?|Bearer \{\}|Adobe|Browser|Firefox|Edge|Opera|Chrome|Safari|Android|Windows|Mac|Linux)$/;
 /** Calls whose texts are for developers, or are compared. */
 const technicalCall =
-    /^(console\.\w+|\w*Error|DOMException|Failure|Refused|Refusal|super)$|\.(includes|startsWith|get)$/;
+    /^(console\.\w+|logFailure|\w*Error|DOMException|Failure|Refused|Refusal|super)$|\.(includes|startsWith|get)$/;
 /** Stands above a statement or a property whose English is meant. */
 const exemption = "// Not translated:";
 

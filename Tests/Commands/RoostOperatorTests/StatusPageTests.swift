@@ -86,7 +86,7 @@ import Testing
         #expect(
             advice(nodes) == [
                 "4 slots lack a copy. They work, but stop if one more of their owners fails.",
-                "n2 does not answer. Start it again with the same data directory, or check its log.",
+                "n2 does not answer. Start it again with the same data directory, or run doctor there.",
                 "  If its disk is lost for good: roost forget n2",
                 "  If its disk is lost and a new node is waiting: roost replace n2 NEW",
             ])

@@ -135,7 +135,7 @@ public struct StatusPage: Equatable, Sendable {
                 "  Start \(NameList.text(away)) again with the same data directories. Each node that returns helps.",
                 "  Only if disks are lost for good: name exactly those nodes, and accept that data only they had is lost:",
                 "  roost forget NODE… --accept-loss\(suffix)",
-                "  Forget no node that runs. Check the network, and that all nodes have the same cluster key.",
+                "  Forget no node that runs. Check the network, each advertise, and that all have the same cluster key.",
             ]
         }
         let thin = lacking.count - stopped.count
@@ -176,7 +176,7 @@ public struct StatusPage: Equatable, Sendable {
                 lines.append("\(node.name) was stopped.")
             case "unreachable" where isMember:
                 lines += [
-                    "\(node.name) does not answer. Start it again with the same data directory, or check its log.",
+                    "\(node.name) does not answer. Start it again with the same data directory, or run doctor there.",
                     "  If its disk is lost for good: roost forget \(node.name)\(suffix)",
                     "  If its disk is lost and a new node is waiting: roost replace \(node.name) NEW\(suffix)",
                 ]
