@@ -72,11 +72,12 @@ extension ClusterProcessTests {
 
                 try #require(try await cluster.roost(["node", "safe-to-stop", "n4"]).code == 0)
                 try await cluster[3].kill()
+                try #require(try await cluster.roost(["node", "safe-to-stop", "n4"]).code == 1)
                 try await wait(for: "n3 to be known as dead") {
-                    try await cluster.roost(["node", "safe-to-stop", "n4"]).code == 1
+                    let forget = try await cluster.roost(["forget", "n3", "--yes"])
+                    try #require(forget.code == 0 || forget.printed.contains("n3 is alive"), "\(forget.printed)")
+                    return forget.code == 0
                 }
-                let forget = try await cluster.roost(["forget", "n3", "--yes"])
-                try #require(forget.code == 0, "\(forget.printed)")
                 try #require(try await cluster.shares() == ["n1": all, "n4": all])
                 try await cluster[3].launch()
                 try #require(try await cluster[3].ended() == 0, "it must learn that it was forgotten")

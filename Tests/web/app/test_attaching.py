@@ -55,6 +55,7 @@ def send(sender, reader, path):
     return photos.newest_file(reader)
 
 
+@pytest.mark.slow
 def test_videos_sounds_and_rare_pictures_lose_their_position(world):
     mira, jonas = world.pair()
     for name in "place.mov", "place.heic", "place.webm", "upright.mp4":

@@ -44,6 +44,7 @@ def test_qr_codes_of_every_length(world):
         same((found.text, found.extra["UEC"]), (text, 1))
 
 
+@pytest.mark.slow
 def test_two_tabs_that_open_at_once(world):
     count = "window.sockets = 0; WebSocket = class extends WebSocket { constructor(...a) { super(...a); sockets++ } }"
     mira, jonas = world.pair(script=count)
@@ -147,6 +148,7 @@ def test_a_scan_compares_the_devices(world):
         hold_to_camera(mira, code)
 
 
+@pytest.mark.slow
 def test_safety_number_and_deleted_storage(world):
     mira, jonas = world.pair(script=DETECTOR, permissions=["camera"])
     mira.tell(jonas, "Let us compare")

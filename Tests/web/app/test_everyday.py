@@ -88,6 +88,7 @@ def test_polls_mentions_and_forwarding(world):
     assert "] Dr. Jonas Feld: ```\n  | if hungry:\n  |     cook(<b>)" in saved.value.path().read_text()
 
 
+@pytest.mark.slow
 def test_a_chat_is_archived_erased_and_closed(world):
     mira, jonas = world.pair()
     chat = f"chat/{jonas.name}"
@@ -144,6 +145,7 @@ def test_a_chat_is_archived_erased_and_closed(world):
     mira.see(".none", "Nobody here yet")
 
 
+@pytest.mark.slow
 def test_a_waiting_message_is_taken_back(world):
     # The page's connections go to a path that the node refuses.
     away = """window.WebSocket = class extends WebSocket {

@@ -279,6 +279,7 @@ def test_the_menu_and_the_composer_let_go_of_a_deleted_message(world):
     same((jonas.find(".menu, .above").count(), jonas.page.input_value("#write")), (0, "Really?"))
 
 
+@pytest.mark.slow
 def test_a_deed_that_fails_says_so(world):
     mira, jonas = world.pair()
     for text in "One", "Two":

@@ -166,6 +166,7 @@ def test_invitations_reports_and_a_new_holder(world):
     mira.tell(late, "Hello")
 
 
+@pytest.mark.slow
 def test_a_login_at_the_provider_gives_an_account_and_no_keys(world):
     ada = visit(world, "ada")
     sign_on(ada, "Ada@example.org")

@@ -200,6 +200,7 @@ def test_nobody_else_makes_a_device_load_a_file(world):
     same(mira.page.evaluate(CACHED), 0)
 
 
+@pytest.mark.slow
 def test_a_backup_takes_a_late_copy_and_keeps_a_last_one(world):
     mira, jonas = world.person("mira"), Account(world, "jonas")
     years.fill(mira, [jonas.name], 4, 2)
@@ -251,6 +252,7 @@ def test_a_backup_takes_a_late_copy_and_keeps_a_last_one(world):
     same(years.summary(new)[2], history[2])
 
 
+@pytest.mark.slow
 def test_a_reader_that_never_answers_gets_the_single_file_of_release_0_7(world):
     old, jonas = world.pair()
     old.tell(jonas, "First")
@@ -264,6 +266,7 @@ def test_a_reader_that_never_answers_gets_the_single_file_of_release_0_7(world):
     old.see(".card", "has not answered")
 
 
+@pytest.mark.slow
 def test_room_is_freed_by_chat_with_a_warning_of_last_copies(world):
     mira, jonas = world.pair()
     years.fill(mira, [jonas.name], 20, 2, 300_000)

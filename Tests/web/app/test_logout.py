@@ -48,6 +48,7 @@ def test_a_device_that_the_server_does_not_list_has_no_copy(start_cluster, world
     years.log_out(mira, "your only device")
 
 
+@pytest.mark.slow
 def test_a_confirmation_covers_nothing_later_and_needs_the_server(world):
     mira = world.person("mira")
     second, jonas = with_a_copy(world, mira)
@@ -81,6 +82,7 @@ def test_the_logout_beside_another_device_names_what_the_backup_lacks(start_clus
     assert "1 file is not in your backup" in mira.see("dialog", "Log out of this browser?").inner_text()
 
 
+@pytest.mark.slow
 def test_a_backup_that_the_server_does_not_show_has_no_copy(world):
     mira, jonas = world.person("mira"), Account(world, "jonas")
     years.fill(mira, [jonas.name], 2, 1)

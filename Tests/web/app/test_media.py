@@ -110,6 +110,7 @@ def test_files_of_the_terminal_play_or_say_why_not(world):
     bob.see("A caption for the terminal")
 
 
+@pytest.mark.slow
 def test_photos_are_scaled_or_converted(world):
     mira, jonas = world.pair()
 

@@ -26,6 +26,7 @@ def test_a_former_holders_words_do_not_stand_under_the_next_ones_name(world):
     mira.see_no(f".log .face[data-of='{holder.name}']")
 
 
+@pytest.mark.slow
 def test_only_direct_messages_to_the_new_holder_wait(world):
     mira, former = world.person("mira"), world.person("sam")
     mira.open_chat(former.name)

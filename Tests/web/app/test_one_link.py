@@ -98,6 +98,7 @@ def test_a_newcomer_goes_from_a_groups_link_to_a_message_with_one_form_and_finds
     same([invitation["used"] for invitation in invitations(anna)], [2])
 
 
+@pytest.mark.slow
 def test_ending_a_link_ends_its_invitation(world):
     anna, ben = person(world, "anna", "Anna"), person(world, "ben", "Ben")
     operate(world, "sign-up", "invitation", "--users-invite")
@@ -155,6 +156,7 @@ def test_ending_a_link_ends_its_invitation(world):
     has_ended(fifth)
 
 
+@pytest.mark.slow
 def test_a_link_does_nothing_that_the_person_has_not_read_and_chosen(world):
     anna, ben = person(world, "anna", "Anna"), person(world, "ben", "Ben")
     operate(world, "sign-up", "invitation", "--users-invite")

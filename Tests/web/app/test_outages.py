@@ -58,6 +58,7 @@ def test_upload_continues_after_a_reload(world):
 
 
 @pytest.mark.needs("nodejs")
+@pytest.mark.slow
 def test_new_release_waits_for_the_person(world):
     copy = world.folder / "release"
     for folder in "Sources/Web", "Tests/web":

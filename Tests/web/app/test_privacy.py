@@ -72,6 +72,7 @@ def test_the_original_is_a_choice_and_other_formats_get_a_warning(world):
     mira.see_no(".composer [role=status]")
 
 
+@pytest.mark.slow
 def test_files_end_with_their_messages(world):
     mira, jonas = world.pair()
     kept = send_file(mira, jonas, "kept.txt")

@@ -195,6 +195,7 @@ def test_a_recovery_that_a_restore_has_lost_can_be_repeated(start_cluster, world
     jonas.see(".log", "shows other devices of")
 
 
+@pytest.mark.slow
 def test_a_changed_and_an_older_backup_are_told(world):
     mira, jonas = world.pair()
     jonas.tell(mira, "Hello")
@@ -313,6 +314,7 @@ def with_two_backups(world):
     return second, jonas.name, code
 
 
+@pytest.mark.slow
 def test_a_new_code_takes_over_the_backup_of_a_removed_device(world):
     second, chat, old_code = with_two_backups(world)
     act(second, "await home.client.removeDevice(home.client.trust.devices[0], value)", PASSWORD)
@@ -355,6 +357,7 @@ def test_an_ended_code_brings_the_chats_to_a_new_identity(world):
         same([entry[1] for entry in act(new, HISTORY, chat)], texts)
 
 
+@pytest.mark.slow
 def test_a_recovery_takes_an_old_code_and_leaves_out_a_stolen_device(world):
     second, chat, old_code = with_two_backups(world)
     code = make_code(second, "Replace the code")
@@ -408,6 +411,7 @@ def test_a_backup_moves_between_browser_and_terminal(world):
     until("the saved line and a new one", lambda: new.see(".log").inner_text().count("The backup is older") == 2)
 
 
+@pytest.mark.slow
 def test_a_backup_is_bounded_and_survives_a_restore_of_the_server(world):
     def operate(command, *options):
         subprocess.run(
@@ -443,6 +447,7 @@ def test_a_backup_is_bounded_and_survives_a_restore_of_the_server(world):
         new.until("document.querySelector('.msg img')?.naturalWidth === 800")
 
 
+@pytest.mark.slow
 def test_a_block_reaches_a_second_device_and_the_backup(world):
     mira, jonas = world.pair()
     code, laptop = make_code(mira), link(world, mira)

@@ -14,6 +14,7 @@ def copies(terminal):
     return [path for path in terminal.folder.glob("roost/*/files/*") if path.name[0] != "."]
 
 
+@pytest.mark.slow
 def test_a_history_and_its_files_go_from_a_browser_to_a_terminal_and_on_to_a_browser(world):
     mira, jonas = world.pair()
     mira.go("")

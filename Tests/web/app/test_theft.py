@@ -89,6 +89,7 @@ def test_a_stolen_password_and_the_operator(world):
     same(log_in(world, mira.name, THIEFS).status, 401)
 
 
+@pytest.mark.slow
 def test_a_stolen_phone_and_a_linked_device(world):
     mira = world.person("mira", **PHONE)
     code, phone = make_code(mira), link(world, mira)
@@ -218,6 +219,7 @@ def test_a_logged_out_browser_keeps_no_message_in_its_page(world):
     same(mira.page.title(), "Roost")
 
 
+@pytest.mark.slow
 def test_only_the_code_confirms_a_code_and_it_leads_back_from_the_login(world):
     mira = world.person("mira", **PHONE)
     code = make_code(link(world, mira))
@@ -241,6 +243,7 @@ def test_only_the_code_confirms_a_code_and_it_leads_back_from_the_login(world):
     renew_code(new, "Replace the code")
 
 
+@pytest.mark.slow
 def test_a_browser_hears_that_another_one_has_ended_the_code(world):
     mira, ended = world.person("mira"), "Another device has ended your recovery code"
     make_code(mira)

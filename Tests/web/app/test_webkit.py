@@ -21,5 +21,6 @@ def test_sign_up_and_reload(world):
     test_engines.test_sign_up_and_reload(world)
 
 
+@pytest.mark.slow
 def test_a_photo_and_a_second_device(world):
     test_engines.test_a_photo_and_a_second_device(world)
