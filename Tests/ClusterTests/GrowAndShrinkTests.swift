@@ -70,7 +70,7 @@ extension ClusterProcessTests {
                 try #require(try await cluster[2].ended() == 0)
                 try #require(try await cluster.refuses(cluster[2]))
 
-                try #require(try await cluster.roost(["node", "safe-to-stop", "n4"]).code == 0)
+                try await wait(for: "all links") { try await cluster.roost(["node", "safe-to-stop", "n4"]).code == 0 }
                 try await cluster[3].kill()
                 try #require(try await cluster.roost(["node", "safe-to-stop", "n4"]).code == 1)
                 try await wait(for: "n3 to be known as dead") {

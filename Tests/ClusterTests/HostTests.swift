@@ -3,6 +3,7 @@ import RoostConnection
 import RoostDevice
 import RoostFrames
 import RoostNemesis
+import RoostPrograms
 import Testing
 
 extension ClusterProcessTests {
@@ -43,6 +44,20 @@ extension ClusterProcessTests {
             try await TestCluster.run(4, on: .ipv4, firstClockAhead: -7200) { cluster in
                 _ = try await cluster[1].operate(["remove", "n1", "--yes"])
                 try #require(try await cluster[1].ended() == 0)
+            }
+        }
+
+        @Test func `a host must not stop while the two others do not reach each other`() async throws {
+            try await TestCluster.run(3, on: .ipv4) { cluster in
+                let network = try #require(cluster.network)
+                try await network.cut(from: 2, to: 3)
+                try await wait(for: "the refusal") {
+                    let answer = try await cluster.roost(["node", "safe-to-stop", "n1"])
+                    return answer.code == 1 && answer.printed.contains("no majority together")
+                }
+                try await wait(for: "n2 to be spare") {
+                    try await cluster.roost(["node", "safe-to-stop", "n2"]).code == 0
+                }
             }
         }
 

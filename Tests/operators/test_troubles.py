@@ -145,6 +145,8 @@ def test_a_node_that_the_others_cannot_dial_is_not_ready(roost, start_cluster):
         assert "no user is served through n2" in ask(node, "status", "--check", code=2)
         for asked in first, second, node:
             assert "n1 must not stop" in ask(asked, "node", "safe-to-stop", "n1", code=1)
+        assert "n2 can stop" in ask(first, "node", "safe-to-stop", "n2")
+        assert "is cut off: ask another" in ask(node, "node", "safe-to-stop", "n2", code=1)
         second.kill()
         said = wait_for("the absence", lambda: re.search(".*n1 is not running.*", ask(node, "status", "--check")))
         assert "everybody is served" not in said[0]

@@ -46,7 +46,6 @@ def test_a_history_and_its_files_go_from_a_browser_to_a_terminal_and_on_to_a_bro
     same(years.summary(phone), history)
 
 
-@pytest.mark.slow
 def test_a_terminal_and_a_browser_take_each_other_s_proof(world):
     mira, ada = world.person("mira"), world.person("ada")
     otto = Terminal(world, world.new_name("otto"), "--register")

@@ -55,7 +55,7 @@ package struct Administration {
                 lost: lostAccounts, forgetAbroad: regions.forgetAbroad),
             AccountEditResources(admission: admission, causes: causes),
             ResetLinkResources(admission: admission, control: control),
-            RingResources(control: control),
+            RingResources(control: control, surveyor: surveyor),
             UpgradeResources(control: control),
             DrainResources(drain: drain, control: control),
             restoration,

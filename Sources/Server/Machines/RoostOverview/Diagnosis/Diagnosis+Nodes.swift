@@ -86,7 +86,7 @@ extension Diagnosis {
         guard !late.isEmpty else { return nil }
         if let own = members.first(where: { $0.name == view.node && $0.state == "cutOff" }) {
             return Finding(
-                kind: .slowNode, severity: .critical, nodes: [own],
+                kind: .slowNode, severity: .critical, nodes: late,
                 cause: "\(own.name) reaches \(late.names), but gets no answer",
                 effect: "no user is served through \(own.name)",
                 advice: "check that they can connect to \(own.address), with", command: "roost doctor")

@@ -78,7 +78,7 @@ struct DrainResources: AdminFeature {
     // MARK: Other nodes
 
     /// Those of the nodes that report a drain, in any phase.
-    static func drained(
+    private static func drained(
         among nodes: [NodeID], asking questions: NodeQuestions
     ) async throws(Denial) -> Set<NodeID> {
         var drained: Set<NodeID> = []

@@ -90,19 +90,24 @@ actor ClusterSurveyor {
         await inheritMemory(from: record?.members.map(\.id) ?? [], parts, uptimeMs: ownPart.figures.uptimeMs)
         parts[own.description] = ownPart
 
-        let silent: [NodeID] = statuses.filter { !$0.keepsItsCopies }.map(\.id)
-        if ring?.figures.epoch != record?.number || ring?.silent != silent {
-            ring = record.map { RingSurvey($0, silent: silent) }
+        // Gossip would not do: it calls a node alive that nobody can dial.
+        let down: [NodeID] = statuses.filter { $0.state != .serving }.map(\.id)
+        if ring?.figures.epoch != record?.number || ring?.down != down {
+            ring = record.map { RingSurvey($0, down: down) }
         }
         let ahead: Int64 = statuses.first { $0.id == own }?.clockAheadMilliseconds ?? 0
         let error = TimeSpan.milliseconds(ahead.magnitude)
         var view = Overview(atMs: ahead > 0 ? WallClock.now - error : WallClock.now + error, node: control.local.name)
         let links: [NodeID: LinkFailure] = await control.brokenLinks()
-        let present: [NodeStatus] = statuses.filter { $0.isAnswer && $0.standing != .none }
+        let present: [NodeStatus] = statuses.filter { $0.state == .serving && $0.standing != .none }
+        let brokenLinks: [(from: String, to: String)] = present.flatMap { status in
+            (parts[status.id.description]?.figures.unreached ?? []).map { (status.name, $0) }
+        }.filter { link in present.contains { $0.name == link.to } }
+        let isCutOff: Bool = statuses.contains { $0.id == own && $0.state == .cutOff }
         let drained: [String] = present.filter { parts[$0.id.description]?.figures.isDrained == true }.map(\.name)
         view.nodes = statuses.map { status in
             let safety = ring?.safety[status.id]?.considering(drained: drained, running: present.map(\.name))
-                .considering(repairsIn: present)
+                .considering(repairsIn: present).considering(brokenLinks: brokenLinks, isAskerCutOff: isCutOff)
             var node = OverviewNode(status, link: links[status.id], safety: safety)
             node.release = versions.offer(of: status.id)?.release
             return node
@@ -124,7 +129,7 @@ actor ClusterSurveyor {
             view.restoringSinceMs = restoration.restoredAt
         }
         view.losses = losses.ledger.book.open.map(LossNote.init)
-        let unknown: [NodeID] = silent + untold.silent + untold.outdated
+        let unknown: [NodeID] = statuses.filter { !$0.isAnswer }.map(\.id) + untold.silent + untold.outdated
         let unasked: Set<String> = Set(unknown.map(\.description))
         view.lossesUnknownOn = view.members.filter { unasked.contains($0.id) }.map(\.name)
         view = machine.complete(view, with: parts, now: Instant.now)

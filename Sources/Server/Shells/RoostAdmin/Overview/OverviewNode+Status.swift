@@ -6,9 +6,6 @@ import RoostTransport
 extension NodeStatus {
     /// Whether the node itself has sent it.
     var isAnswer: Bool { state != .unreachable && state != .stopped }
-
-    /// Whether it counts for a majority once another node stops. Gossip calls a node alive that nobody can dial.
-    var keepsItsCopies: Bool { state == .serving || state == .cutOff }
 }
 
 extension OverviewNode {

@@ -107,6 +107,8 @@ struct SafeToStopAnswer: Encodable {
     var safe: Bool
     var reason: String
 
+    init(node: String, safe: Bool, reason: String) { (self.node, self.safe, self.reason) = (node, safe, reason) }
+
     init(node: String, _ safety: StopSafety, dead: [String], members: Int) {
         self.node = node
         safe = safety.isSafe
@@ -132,10 +134,7 @@ struct SafeToStopAnswer: Encodable {
     /// Refuses the stop of the last member that takes clients. `running` names the members that are not away.
     func considering(drained: [String], running: [String]) -> SafeToStopAnswer {
         guard safe, let first = drained.min(), Set(running).subtracting(drained) == [node] else { return self }
-        var answer: SafeToStopAnswer = self
-        answer.safe = false
-        answer.reason = "no other node takes clients. First run: roost node undrain \(first)"
-        return answer
+        return refusal("no other node takes clients. First run: roost node undrain \(first)")
     }
 
     /// A damaged copy counts for no majority, and its repair needs the other owners.
@@ -143,8 +142,15 @@ struct SafeToStopAnswer: Encodable {
         guard safe, let other = statuses.first(where: { $0.slotsQuarantined > 0 && $0.name != node }) else {
             return self
         }
-        var answer: SafeToStopAnswer = self
-        (answer.safe, answer.reason) = (false, "\(other.name) repairs a damaged log, and may need its copies")
-        return answer
+        return refusal("\(other.name) repairs a damaged log, and may need its copies")
     }
+
+    /// Two nodes that answer the asker make no majority unless they reach each other.
+    func considering(brokenLinks: [(from: String, to: String)], isAskerCutOff: Bool) -> SafeToStopAnswer {
+        if !safe, isAskerCutOff { return refusal("\(reason). The node that answers is cut off: ask another") }
+        guard safe, let link = brokenLinks.first(where: { $0.from != node && $0.to != node }) else { return self }
+        return refusal("\(link.from) cannot reach \(link.to), so they make no majority together")
+    }
+
+    private func refusal(_ reason: String) -> Self { Self(node: node, safe: false, reason: reason) }
 }

@@ -9,6 +9,7 @@ import RoostRing
 /// The state of the cluster, and changes of the ring.
 struct RingResources: AdminFeature {
     let control: any NodeControl
+    let surveyor: ClusterSurveyor
 
     func add(to router: Router<ResourceContext>) {
         router.answer(get: "/admin/v1/status") { _ in await status() }
@@ -64,20 +65,10 @@ struct RingResources: AdminFeature {
     }
 
     private func safety(of name: String) async throws(Denial) -> SafeToStopAnswer {
-        let statuses: [NodeStatus] = await control.statuses(isExact: false)
-        let (record, gone) = await control.read { ($0.record, $0.deadMembers) }
-        let dead: [NodeID] = gone + statuses.filter { !$0.keepsItsCopies }.map(\.id)
-        guard let record else { throw .noRing }
-        guard let member = record.members.first(where: { $0.name == name }) else {
-            throw Denial(.notAMember(name))
-        }
-        let away = record.members.filter { dead.contains($0.id) && $0.id != member.id }.map(\.name).sorted()
-        let running: [Member] = record.members.filter { !dead.contains($0.id) }
-        let drained: Set<NodeID> = try await DrainResources.drained(among: running.map(\.id), asking: control.questions)
-        return SafeToStopAnswer(
-            node: name, StopSafety(of: member.id, in: RingTable(record), dead: dead.filter { $0 != member.id }),
-            dead: away, members: record.members.count
-        ).considering(drained: running.filter { drained.contains($0.id) }.map(\.name), running: running.map(\.name))
-            .considering(repairsIn: statuses)
+        await surveyor.forgetLatest()
+        let view: Overview = await surveyor.overview(ageMax: .seconds(0))
+        guard view.ring != nil else { throw .noRing }
+        guard let member = view.members.first(where: { $0.name == name }) else { throw Denial(.notAMember(name)) }
+        return SafeToStopAnswer(node: name, safe: member.safeToStop, reason: member.stopReason)
     }
 }
