@@ -7,9 +7,9 @@ struct SafeToStopCommand: AsyncParsableCommand {
         commandName: "safe-to-stop", abstract: "Check whether a node can stop without users noticing.",
         discussion: """
             Exit code 0: every slot of the node keeps a majority of its owners without this node and without those \
-            that do not answer now. Exit code 1: users would notice, and the command prints why. Use it in scripts \
+            that do not serve now. Exit code 1: users would notice, and the command prints why. Use it in scripts \
             that restart one node after another. With fewer than three members the answer is always no. It is \
-            also no while all other members are drained, or two of them do not reach each other.
+            also no for the last node that takes clients, and while two other members do not reach each other.
             """)
 
     @Argument(help: "The node's name.")

@@ -81,8 +81,10 @@ actor ClusterSurveyor {
         // After the statuses, because a repair records its loss before it ends.
         let untold: LossExchange.Untold = await losses.compare(with: statuses.filter(\.isAnswer).map(\.id))
         var parts: [String: NodeContribution] = [:]
+        var lacking: Set<NodeID> = []
         for (node, reply) in await asking.value {
-            if let part = reply.answer, part.isInRange { parts[node.description] = part }
+            if case .unsupported = reply { continue }
+            if let part = reply.answer, part.isInRange { parts[node.description] = part } else { lacking.insert(node) }
         }
         // First, so that this node's part is not from before the reading.
         let isBackupKnown: Bool = await notes.isBackupKnown
@@ -108,6 +110,7 @@ actor ClusterSurveyor {
         view.nodes = statuses.map { status in
             let safety = ring?.safety[status.id]?.considering(drained: drained, running: present.map(\.name))
                 .considering(repairsIn: present).considering(brokenLinks: brokenLinks, isAskerCutOff: isCutOff)
+                .considering(untold: present.filter { lacking.contains($0.id) }.map(\.name))
             var node = OverviewNode(status, link: links[status.id], safety: safety)
             node.release = versions.offer(of: status.id)?.release
             return node

@@ -147,9 +147,17 @@ struct SafeToStopAnswer: Encodable {
 
     /// Two nodes that answer the asker make no majority unless they reach each other.
     func considering(brokenLinks: [(from: String, to: String)], isAskerCutOff: Bool) -> SafeToStopAnswer {
-        if !safe, isAskerCutOff { return refusal("\(reason). The node that answers is cut off: ask another") }
+        if !safe, isAskerCutOff {
+            return refusal("\(reason). The node that answers is cut off: ask another, if one runs")
+        }
         guard safe, let link = brokenLinks.first(where: { $0.from != node && $0.to != node }) else { return self }
         return refusal("\(link.from) cannot reach \(link.to), so they make no majority together")
+    }
+
+    /// `untold` names the members whose links and drains are not known.
+    func considering(untold: [String]) -> SafeToStopAnswer {
+        guard safe, let other = untold.first(where: { $0 != node }) else { return self }
+        return refusal("\(other) has not said whether it takes clients and reaches the others: ask again")
     }
 
     private func refusal(_ reason: String) -> Self { Self(node: node, safe: false, reason: reason) }

@@ -67,8 +67,12 @@ struct RingResources: AdminFeature {
     private func safety(of name: String) async throws(Denial) -> SafeToStopAnswer {
         await surveyor.forgetLatest()
         let view: Overview = await surveyor.overview(ageMax: .seconds(0))
-        guard view.ring != nil else { throw .noRing }
-        guard let member = view.members.first(where: { $0.name == name }) else { throw Denial(.notAMember(name)) }
+        guard let record = await control.read({ $0.record }) else { throw .noRing }
+        // By the ring, because a replaced namesake may still claim to be a member.
+        guard let id = record.members.first(where: { $0.name == name })?.id else { throw Denial(.notAMember(name)) }
+        guard view.ring?.members.contains(name) == true,
+            let member = view.nodes.first(where: { $0.id == id.description })
+        else { return SafeToStopAnswer(node: name, safe: false, reason: "it has just joined: ask again") }
         return SafeToStopAnswer(node: name, safe: member.safeToStop, reason: member.stopReason)
     }
 }
