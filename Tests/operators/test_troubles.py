@@ -158,6 +158,21 @@ def test_a_node_that_the_others_cannot_dial_is_not_ready(roost, start_cluster):
     register(node, "ada")
 
 
+def test_a_node_survives_that_another_advertises_its_address(roost, start_cluster):
+    first, victim, node = start_cluster(3, slots=8).nodes
+    for one in victim, node, node:
+        one.kill(signal.SIGTERM)
+        one.start()
+        one.wait_until_ready()
+    node.kill()
+    node.command += ["--advertise", victim.command[victim.command.index("--peer-listen") + 1]]
+    node.start()
+    wait_for("the wrong link", lambda: victim.process.poll() is not None or re.search(
+        r"is node \S+, not", (first.folder / "log").read_text()))
+    assert victim.process.poll() is None and not (victim.folder / "data/refused").exists()
+    register(victim, "ada")
+
+
 def test_doctor_knows_the_address_of_a_restored_cluster_and_what_opens_it(roost, start_cluster, tmp_path):
     [node] = start_cluster(1, slots=8).nodes
     settings, data = tmp_path / "roost.yaml", node.folder / "data"

@@ -108,6 +108,7 @@ extension PeerHello {
         writer.write(remembered != nil)
         remembered?.write(to: &writer)
         offer.write(to: &writer)
+        if let recipient { writer.write(recipient) }
     }
 
     init(from reader: inout ByteReader) throws(ByteReaderError) {
@@ -119,5 +120,6 @@ extension PeerHello {
             incarnation: try NodeIncarnation(from: &reader),
             remembered: try reader.readBool() ? try NodeIncarnation(from: &reader) : nil,
             offer: try VersionOffer(from: &reader))
+        if reader.left >= MemoryLayout<NodeID>.size { recipient = try reader.readUniqueID() }
     }
 }

@@ -22,6 +22,9 @@ import Testing
     @Test func `the encoding of an offer never changes, and later fields are ignored`() throws {
         #expect(try read(offer: Self.offer) == .hello(Self.hello))
         #expect(try read(offer: Self.offer + [1, 2, 3]) == .hello(Self.hello))
+        var addressed = Self.hello
+        addressed.recipient = NodeID(high: .max, low: .max)
+        #expect(try read(offer: Self.offer + [UInt8](repeating: 255, count: 16) + [1, 2, 3]) == .hello(addressed))
     }
 
     @Test func `a reversed range and too many capabilities are refused`() {

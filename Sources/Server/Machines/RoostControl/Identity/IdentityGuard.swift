@@ -51,10 +51,12 @@ public struct IdentityGuard: Equatable, Sendable {
     ///   - position: the durable position of its log.
     /// - Returns: the message to send.
     public func hello(to peer: NodeID, cluster: ClusterID, position: UInt64) -> PeerHello {
-        PeerHello(
+        var hello: PeerHello = PeerHello(
             cluster: cluster, node: node,
             incarnation: NodeIncarnation(boot: own.boot, process: own.process, position: position),
             remembered: memory.incarnation(of: peer), offer: offer)
+        if hello.remembered != nil { hello.recipient = peer }
+        return hello
     }
 
     /// Decides whether to accept a link after a hello, at either end.
@@ -68,7 +70,8 @@ public struct IdentityGuard: Equatable, Sendable {
             return .refused(.otherCluster(hello.cluster))
         }
         // A directory in its first start has no past. Without TLS, it also gets hellos for the address's former node.
-        if own.boot > 1, let rollback = hello.remembered.flatMap({ own.rollback(by: $0, recovered: recovered) }) {
+        let concernsThis: Bool = own.boot > 1 && (hello.recipient ?? node) == node
+        if concernsThis, let rollback = hello.remembered.flatMap({ own.rollback(by: $0, recovered: recovered) }) {
             // The peer must not remember this incarnation, because the right directory may still be restored.
             return .refused(.ownDirectoryIsOlder(rollback))
         }

@@ -12,6 +12,8 @@ public struct PeerHello: Equatable, Sendable {
     public var remembered: NodeIncarnation?
     /// What the sender's program supports.
     public var offer: VersionOffer
+    /// Whom `remembered` means. Without TLS, another node may get the hello at that one's address. 0.7 omits it.
+    public var recipient: NodeID?
 
     /// Makes a hello.
     public init(

@@ -68,6 +68,14 @@ import Testing
                 == .accepted, "this incarnation has appended that")
     }
 
+    @Test func `a peer's memory of another node does not stop this one`() {
+        var hello = hello(remembering: incarnation(boot: 4, process: 40, position: 1))
+        hello.recipient = NodeID(high: 1, low: 3)
+        #expect(machine().validate(hello, cluster: Self.cluster) == .accepted)
+        hello.recipient = Self.node
+        #expect(machine().validate(hello, cluster: Self.cluster) != .accepted)
+    }
+
     @Test func `the position of a damaged log is not compared`() {
         let further = incarnation(boot: 2, process: 20, position: 101)
         #expect(
