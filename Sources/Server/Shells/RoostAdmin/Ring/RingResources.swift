@@ -65,14 +65,12 @@ struct RingResources: AdminFeature {
     }
 
     private func safety(of name: String) async throws(Denial) -> SafeToStopAnswer {
+        guard let record = await control.read({ $0.record }) else { throw .noRing }
+        // By the ring, because a replaced namesake may still claim to be a member. The survey has no older ring.
+        let id: String? = record.members.first { $0.name == name }?.id.description
         await surveyor.forgetLatest()
         let view: Overview = await surveyor.overview(ageMax: .seconds(0))
-        guard let record = await control.read({ $0.record }) else { throw .noRing }
-        // By the ring, because a replaced namesake may still claim to be a member.
-        guard let id = record.members.first(where: { $0.name == name })?.id else { throw Denial(.notAMember(name)) }
-        guard view.ring?.members.contains(name) == true,
-            let member = view.nodes.first(where: { $0.id == id.description })
-        else { return SafeToStopAnswer(node: name, safe: false, reason: "it has just joined: ask again") }
+        guard let member = view.nodes.first(where: { $0.id == id }) else { throw Denial(.notAMember(name)) }
         return SafeToStopAnswer(node: name, safe: member.safeToStop, reason: member.stopReason)
     }
 }
