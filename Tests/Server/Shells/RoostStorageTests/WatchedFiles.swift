@@ -188,7 +188,9 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
         }
     }
 
-    func truncate(_ file: OpenFile, to bytes: Int) throws(StorageError) { try system.truncate(file, to: bytes) }
+    func truncate(_ file: OpenFile, to bytes: Int) throws(StorageError) {
+        try changing { () throws(StorageError) in try system.truncate(file, to: bytes) }
+    }
 
     func delete(_ path: String) throws(StorageError) {
         try changing { () throws(StorageError) in
@@ -198,11 +200,13 @@ final class WatchedFiles: FileSystem, @unchecked Sendable {
         }
     }
 
-    func rename(_ path: String, to target: String) throws(StorageError) { try system.rename(path, to: target) }
+    func rename(_ path: String, to target: String) throws(StorageError) {
+        try changing { () throws(StorageError) in try system.rename(path, to: target) }
+    }
 
     func link(_ path: String, to target: String) throws(StorageError) {
         guard locked({ hasLinks }) else { throw .system(call: "link", path: path, code: EXDEV) }
-        try system.link(path, to: target)
+        try changing { () throws(StorageError) in try system.link(path, to: target) }
     }
 
     func reserve(_ file: OpenFile, bytes: Int) throws(StorageError) { try system.reserve(file, bytes: bytes) }
