@@ -6,7 +6,7 @@ struct OverviewChecks {
     /// `StatusPage` and `FeatureChecks` have their own words for these problems.
     private static let shown: Set<String> = [
         "noCluster", "noMajority", "nodeAway", "slowNode", "diskFull", "memoryFull", "wrongClock", "certificate",
-        "damage", "move", "settings", "fewCopies", "dataLost", "twoGenerations",
+        "damage", "move", "settings", "fewCopies", "dataLost", "twoGenerations", "oneWayLinks",
     ]
 
     /// `nil` if the node gave none.

@@ -60,6 +60,10 @@ import Testing
             $0.parts[1].figures.unreached = []
         },
         Trouble(.warning, "a network partition separates n2 from n4") { $0.parts[1].figures.unreached = ["n4"] },
+        Trouble(.critical, "n1 reaches n2, n3, n4 and n5, but gets no answer…connect to 10.0.0.1:7401") {
+            $0.nodes[0].state = "cutOff"
+            for place in 1...4 { ($0.nodes[place].answers, $0.nodes[place].state) = (false, "unreachable") }
+        },
         Trouble(.critical, "the region asia is cut off (the hosts of asia do not answer)…in asia run `roost status`") {
             $0.loseRegion("noRoute", on: 0...4)
         },

@@ -12,6 +12,7 @@ struct Scene {
     var move: RingFigures.Move?
     var book = LossBook()
     var untold: [String] = []
+    var lacking: Set<String> = []
     var restoringSince: WallTime?
 
     init() {
@@ -66,7 +67,7 @@ struct Scene {
         view.ring?.move = move
         (view.losses, view.lossesUnknownOn) = (book.open.map(LossNote.init), untold)
         (view.nodes, view.backupKnown, view.restoringSinceMs) = (nodes, true, restoringSince)
-        let byID = Dictionary(uniqueKeysWithValues: zip(nodes.map(\.id), parts))
-        return machine.complete(view, with: byID, now: .zero + .seconds(seconds))
+        let byID = Dictionary(uniqueKeysWithValues: zip(nodes.map(\.id), parts)).filter { !lacking.contains($0.key) }
+        return machine.complete(view, with: byID, lacking: lacking, now: .zero + .seconds(seconds))
     }
 }

@@ -69,6 +69,9 @@ package struct Overview: Codable, Sendable {
     /// The members that cannot serve their slots.
     package var away: [OverviewNode] { members.filter { $0.absence != nil } }
 
+    /// The node that has asked the others, if it is cut off.
+    var cutOffAsker: OverviewNode? { members.first { $0.name == node && $0.state == "cutOff" } }
+
     /// Adds the actions of operators to ``changes``.
     package mutating func add(_ actions: [ClusterChange]) {
         changes = Array((changes + actions).sorted { $0.atMs > $1.atMs }.prefix(ClusterChange.countMax))

@@ -34,11 +34,14 @@ package struct OverviewMachine: Sendable {
     package init() {}
 
     /// Takes the nodes, the ring and the backup in `survey`, and the contributions by the ids of their nodes.
+    /// `lacking` has the ids of those without one, unless their release gives none.
     package mutating func complete(
-        _ survey: Overview, with contributions: [String: NodeContribution], now: Instant
+        _ survey: Overview, with contributions: [String: NodeContribution], lacking: Set<String>, now: Instant
     ) -> Overview {
         var view: Overview = survey
         view.sum(contributions)
+        let rules = StopRules(view, lacking: lacking)
+        for place in view.nodes.indices { rules.judge(&view.nodes[place]) }
         findPartitions(&view, now: now)
         followNodes(&view)
         followRing(&view, now: now)

@@ -63,6 +63,11 @@ package struct OverviewNode: Codable, Sendable {
         return now.since(log) < .days(7) && figures?.readFailure == nil
     }
 
+    /// Those of `nodes` that answer the node that asks, and that this one does not reach.
+    func unreached(among nodes: [OverviewNode]) -> [OverviewNode] {
+        nodes.filter { $0.answers && figures?.unreached.contains($0.name) == true }
+    }
+
     var hasHangingDisk: Bool { figures?.diskWaitMs ?? 0 > 5000 }
 
     /// The address without its port.

@@ -69,8 +69,7 @@ extension Diagnosis {
     /// Two members that answer this node, but not each other.
     var brokenLink: Finding? {
         for node in members {
-            let unreached: [String] = node.figures?.unreached ?? []
-            let others: [OverviewNode] = members.filter { $0.answers && unreached.contains($0.name) }
+            let others: [OverviewNode] = node.unreached(among: members)
             guard let first = others.first else { continue }
             return Finding(
                 kind: .brokenLink, severity: .warning, nodes: [node] + others,
@@ -82,15 +81,18 @@ extension Diagnosis {
         return nil
     }
 
+    /// The others' answers do not arrive, because they cannot dial the node that asks.
+    var oneWayLinks: Finding? {
+        guard let own = view.cutOffAsker, !late.isEmpty else { return nil }
+        return Finding(
+            kind: .oneWayLinks, severity: .critical, nodes: late,
+            cause: "\(own.name) reaches \(late.names), but gets no answer",
+            effect: "no user is served through \(own.name)",
+            advice: "check that they can connect to \(own.address), with", command: "roost doctor")
+    }
+
     var slowNode: Finding? {
         guard !late.isEmpty else { return nil }
-        if let own = members.first(where: { $0.name == view.node && $0.state == "cutOff" }) {
-            return Finding(
-                kind: .slowNode, severity: .critical, nodes: late,
-                cause: "\(own.name) reaches \(late.names), but gets no answer",
-                effect: "no user is served through \(own.name)",
-                advice: "check that they can connect to \(own.address), with", command: "roost doctor")
-        }
         let isCovered: Bool = 2 * (late.count + view.away.count) < view.slots.copies
         return Finding(
             kind: .slowNode, severity: isCovered ? .notice : .warning, nodes: late,

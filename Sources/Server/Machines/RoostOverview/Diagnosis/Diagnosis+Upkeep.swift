@@ -5,13 +5,18 @@ extension Diagnosis {
     /// A daily backup may take some hours.
     private static let backupAgeMax = TimeSpan.seconds(36 * 3600)
 
-    var restore: Finding? {
-        guard let since = view.restoringSinceMs else { return nil }
-        return Finding(
+    static var restore: Finding {
+        Finding(
             kind: .restore, severity: .critical, cause: "a restore is under way", effect: "no user can connect",
             advice: "wait for it. One with --closed ends with `roost reopen`, a region's with `roost region link`. "
                 + "If it was interrupted, repeat",
-            command: "roost restore DIR", since: since)
+            command: "roost restore DIR")
+    }
+
+    var restore: Finding? {
+        var finding: Finding = Self.restore
+        finding.since = view.restoringSinceMs
+        return finding.since == nil ? nil : finding
     }
 
     var drain: Finding? {

@@ -17,9 +17,9 @@ struct Diagnosis {
         let generations = GenerationDiagnosis(members: members)
         let singles: [Finding?] = [
             generations.isReplaced ? nil : absence, generations.finding, regionClosing, regionSignUp,
-            brokenLink, slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk, diskFilling,
-            damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup, fewCopies,
-            regionAway, regionLink, dataLost, clockJump, damagedFiles, unreadable, lossNotStored,
+            brokenLink, oneWayLinks ?? slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk,
+            diskFilling, damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup,
+            fewCopies, regionAway, regionLink, dataLost, clockJump, damagedFiles, unreadable, lossNotStored,
         ]
         let all: [Finding] = singles.compactMap { $0 } + services + backupRun + follower
         return Finding.Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }

@@ -20,7 +20,8 @@ struct Finding {
     /// At equal severity this is the order of the page: causes, then their symptoms, then what hurts nobody yet.
     enum Kind: String, CaseIterable {
         case twoGenerations
-        case noCluster, partition, noMajority, restore, nodeAway, brokenLink, diskFull, lossNotStored, slowDisk
+        case noCluster, partition, noMajority, oneWayLinks, restore, nodeAway, brokenLink
+        case diskFull, lossNotStored, slowDisk
         case dataLost, unreadable, damage, damagedFiles, memoryFull
         case regionAway, regionLink, wrongClock, clockJump, mediaFull, s3, push, reconnectStorm, slowNode, slowSent
         case sso, relay

@@ -113,11 +113,7 @@ struct RegionDesk: AdminFeature, Service {
     private func check() async throws {
         guard try await facts().isRestoring, try await registers.record(FilledMark.self) == nil else { return }
         // A backup from before the first link waits only with `--closed`, and `roost reopen` would let people in.
-        guard await RestoreHold.allowsChanges(in: registers) else {
-            throw Denial(
-                .conflict, "RESTORING",
-                "a restore is unfinished: let roost restore complete it first. After --closed, run roost reopen there")
-        }
+        guard await RestoreHold.allowsChanges(in: registers) else { throw Denial.restoreUnfinished }
     }
 
     private func failures(among regions: [Region]) async -> [String: String] {

@@ -81,10 +81,11 @@ actor ClusterSurveyor {
         // After the statuses, because a repair records its loss before it ends.
         let untold: LossExchange.Untold = await losses.compare(with: statuses.filter(\.isAnswer).map(\.id))
         var parts: [String: NodeContribution] = [:]
-        var lacking: Set<NodeID> = []
+        var lacking: Set<String> = []
         for (node, reply) in await asking.value {
             if case .unsupported = reply { continue }
-            if let part = reply.answer, part.isInRange { parts[node.description] = part } else { lacking.insert(node) }
+            let id: String = node.description
+            if let part = reply.answer, part.isInRange { parts[id] = part } else { lacking.insert(id) }
         }
         // First, so that this node's part is not from before the reading.
         let isBackupKnown: Bool = await notes.isBackupKnown
@@ -101,17 +102,9 @@ actor ClusterSurveyor {
         let error = TimeSpan.milliseconds(ahead.magnitude)
         var view = Overview(atMs: ahead > 0 ? WallClock.now - error : WallClock.now + error, node: control.local.name)
         let links: [NodeID: LinkFailure] = await control.brokenLinks()
-        let present: [NodeStatus] = statuses.filter { $0.state == .serving && $0.standing != .none }
-        let brokenLinks: [(from: String, to: String)] = present.flatMap { status in
-            (parts[status.id.description]?.figures.unreached ?? []).map { (status.name, $0) }
-        }.filter { link in present.contains { $0.name == link.to } }
-        let isCutOff: Bool = statuses.contains { $0.id == own && $0.state == .cutOff }
-        let drained: [String] = present.filter { parts[$0.id.description]?.figures.isDrained == true }.map(\.name)
         view.nodes = statuses.map { status in
-            let safety = ring?.safety[status.id]?.considering(drained: drained, running: present.map(\.name))
-                .considering(repairsIn: present).considering(brokenLinks: brokenLinks, isAskerCutOff: isCutOff)
-                .considering(untold: present.filter { lacking.contains($0.id) }.map(\.name))
-            var node = OverviewNode(status, link: links[status.id], safety: safety)
+            var node = OverviewNode(status, link: links[status.id])
+            if let safety = ring?.safety[status.id] { (node.safeToStop, node.stopReason) = safety }
             node.release = versions.offer(of: status.id)?.release
             return node
         }
@@ -135,7 +128,7 @@ actor ClusterSurveyor {
         let unknown: [NodeID] = statuses.filter { !$0.isAnswer }.map(\.id) + untold.silent + untold.outdated
         let unasked: Set<String> = Set(unknown.map(\.description))
         view.lossesUnknownOn = view.members.filter { unasked.contains($0.id) }.map(\.name)
-        view = machine.complete(view, with: parts, now: Instant.now)
+        view = machine.complete(view, with: parts, lacking: lacking, now: Instant.now)
         gauges.record(view, of: own.description, own: ownPart)
         (latest, running) = ((view, Instant.now), nil)
         return view

@@ -9,7 +9,7 @@ extension NodeStatus {
 }
 
 extension OverviewNode {
-    init(_ status: NodeStatus, link: LinkFailure?, safety: SafeToStopAnswer?) {
+    init(_ status: NodeStatus, link: LinkFailure?) {
         self.init(name: status.name, id: status.id.description)
         (state, answers) = ("\(status.state)", status.isAnswer)
         standing = status.standing == .none ? nil : "\(status.standing)"
@@ -19,7 +19,6 @@ extension OverviewNode {
         (clockAheadMs, slotsQuarantined) = (status.clockAheadMilliseconds, status.slotsQuarantined)
         (accounts, memoryFull) = (status.usage?.accounts, status.usage?.isMemoryFull ?? false)
         (memoryBytes, memoryLimitBytes) = (status.usage?.memoryBytes, status.usage?.memoryLimitBytes)
-        if let safety { (safeToStop, stopReason) = (safety.safe, safety.reason) }
         guard !answers else { return }
         switch link {
         case _ where status.state == .stopped: absence = .stopped

@@ -7,7 +7,7 @@ import RoostRing
 struct RingSurvey {
     let figures: RingFigures
     let down: [NodeID]
-    private(set) var safety: [NodeID: SafeToStopAnswer] = [:]
+    private(set) var safety: [NodeID: (isSafe: Bool, reason: String)] = [:]
 
     init(_ record: EpochRecord, down: [NodeID]) {
         let slots: [RingFigures.Arc] = record.slots.map { entry in
@@ -25,9 +25,23 @@ struct RingSurvey {
         let table = RingTable(record)
         for member in record.members {
             let dead: [Member] = record.members.filter { $0.id != member.id && down.contains($0.id) }
-            safety[member.id] = SafeToStopAnswer(
-                node: member.name, StopSafety(of: member.id, in: table, dead: dead.map(\.id)),
-                dead: dead.map(\.name).sorted(), members: record.members.count)
+            let stop = StopSafety(of: member.id, in: table, dead: dead.map(\.id))
+            safety[member.id] = (stop.isSafe, Self.reason(stop, dead: dead, members: record.members.count))
         }
+    }
+
+    private static func reason(_ safety: StopSafety, dead: [Member], members: Int) -> String {
+        guard safety.slots > 0 else { return "it owns no slot" }
+        let away: String = dead.isEmpty ? "" : " (\(dead.map(\.name).sorted().joined(separator: ", ")) already down)"
+        if safety.isSafe { return "each of its \(safety.slots) slots keeps a majority\(away)" }
+        guard safety.slotsLost > 0 else {
+            return "\(safety.slotsLostAlready) of its \(safety.slots) slots already have no majority\(away)"
+        }
+        let loss: String = "\(safety.slotsLost) of its \(safety.slots) slots would lose their majority\(away)"
+        guard members < Owners.countMax else { return loss }
+        return """
+            \(loss). With fewer than three members, waiting does not help. Restart it at a quiet time: no message is \
+            lost, and clients reconnect by themselves
+            """
     }
 }

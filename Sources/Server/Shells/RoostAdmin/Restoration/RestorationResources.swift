@@ -48,11 +48,7 @@ struct RestorationResources: AdminFeature {
 
     private func facts() async throws -> ClusterFactsAnswer {
         let record: EpochRecord = try await control.ring()
-        guard record.restoration?.isUnderWay != true else {
-            throw Denial(
-                .conflict, "RESTORING",
-                "a restore is unfinished: let roost restore complete it first. After --closed, run roost reopen")
-        }
+        guard record.restoration?.isUnderWay != true else { throw Denial.restoreUnfinished }
         let versions: KnownVersions = await control.read { $0.versions }
         for member in record.members
         where versions.offer(of: member.id)?.capabilities.contains(PeerCapability.backup.rawValue) == false {
@@ -207,6 +203,9 @@ struct RestorationResources: AdminFeature {
 }
 
 extension Denial {
+    static let restoreUnfinished = Denial(
+        .conflict, "RESTORING",
+        "a restore is unfinished: let roost restore complete it first. After --closed, run roost reopen in its cluster")
     package static let noRestoreBegun = Denial(.conflict, "NOT_RESTORING", "no restore is under way: run roost restore")
 
     fileprivate static let notHeld = Denial(

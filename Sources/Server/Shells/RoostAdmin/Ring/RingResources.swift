@@ -65,12 +65,13 @@ struct RingResources: AdminFeature {
     }
 
     private func safety(of name: String) async throws(Denial) -> SafeToStopAnswer {
-        guard let record = await control.read({ $0.record }) else { throw .noRing }
-        // By the ring, because a replaced namesake may still claim to be a member. The survey has no older ring.
-        let id: String? = record.members.first { $0.name == name }?.id.description
+        let unknown = Denial(.notAMember(name))
+        // By the ring, because a replaced namesake may still claim to be a member.
+        guard let member = try await control.ring().members.first(where: { $0.name == name }) else { throw unknown }
+        // The survey must have no older ring.
         await surveyor.forgetLatest()
         let view: Overview = await surveyor.overview(ageMax: .seconds(0))
-        guard let member = view.nodes.first(where: { $0.id == id }) else { throw Denial(.notAMember(name)) }
-        return SafeToStopAnswer(node: name, safe: member.safeToStop, reason: member.stopReason)
+        guard let node = view.nodes.first(where: { $0.id == member.id.description }) else { throw unknown }
+        return SafeToStopAnswer(node: name, safe: node.safeToStop, reason: node.stopReason)
     }
 }

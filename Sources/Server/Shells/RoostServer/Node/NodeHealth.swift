@@ -1,4 +1,5 @@
 import RoostCore
+import RoostOverview
 import RoostRing
 import RoostTransport
 import Synchronization
@@ -87,8 +88,7 @@ final class NodeHealth: HealthService {
         let former: [ClusterID] = record.regions.map(\.origin).filter { $0 != record.origin && !regions.contains($0) }
         state.withLock { ($0.cluster, $0.regions, $0.formerRegions) = (record.origin, regions, former) }
         if !isRestoring, record.restoration != nil || !record.regions.isEmpty { changes.yield() }
-        let advice: String = "if roost restore has stopped, run it again. After --closed, run roost reopen"
-        set(.restore, isRestoring ? "a restore is under way: \(advice)" : nil)
+        set(.restore, isRestoring ? Overview.restoreObstacle : nil)
     }
 
     func set(closedRegions: [ClusterID]) { state.withLock { $0.closedRegions = closedRegions } }
