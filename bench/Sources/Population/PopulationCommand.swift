@@ -9,7 +9,7 @@ struct PopulationCommand: AsyncParsableCommand {
         discussion: """
             Each account has a device, keys, four read conversations, a group of five, and eight waiting messages of \
             300 bytes. The accounts are written into the logs of stopped nodes. A million need 30 GB of disk. The \
-            targets are meant for 100,000 accounts or more. The phases are:
+            targets are meant for a million: with fewer, buffers weigh more on each account. The phases are:
 
             start      All nodes start together. This phase always runs.
             day        The workload of `mixed`, with and without the idle accounts.

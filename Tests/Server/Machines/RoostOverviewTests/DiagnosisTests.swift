@@ -186,6 +186,13 @@ import Testing
         #expect(view.severity == .warning && view.slots.missingCopies == 0 && view.nodes[0].name == "n2")
     }
 
+    @Test func `a node that gets no answers names that as the cause of a failed request`() {
+        var scene = Scene()
+        scene.nodes[0].state = "cutOff"
+        (scene.nodes[1].answers, scene.nodes[1].state) = (false, "unreachable")
+        #expect(scene.survey().obstacles.first?.hasPrefix("n1 reaches n2, but gets no answer") == true)
+    }
+
     @Test func `a death that another node has not noticed yet is no partition`() {
         var scene = Scene()
         scene.lose(.refused, 2)

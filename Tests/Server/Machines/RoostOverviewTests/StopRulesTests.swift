@@ -24,8 +24,14 @@ import Testing
     }
 
     @Test mutating func `only the member in repair may stop`() {
-        (scene.nodes[2].slotsQuarantined, scene.nodes[3].standing) = (1, "removed")
+        scene.nodes[2].slotsQuarantined = 1
         expectRefusal(of: "n1", "n2", "n4", "n5", with: "n3 repairs")
+    }
+
+    @Test mutating func `a node counts until the asker's ring knows of its removal, and one that waits does not`() {
+        (scene.nodes[2].slotsQuarantined, scene.nodes[2].standing) = (1, "removed")
+        (scene.nodes[3].standing, scene.nodes[4].standing) = ("removed", nil)
+        expectRefusal(of: "n1", "n2", "n4", with: "n3 repairs")
     }
 
     @Test mutating func `only the ends of a broken link may stop`() {

@@ -65,7 +65,8 @@ package struct OverviewNode: Codable, Sendable {
 
     /// Those of `nodes` that answer the node that asks, and that this one does not reach.
     func unreached(among nodes: [OverviewNode]) -> [OverviewNode] {
-        nodes.filter { $0.answers && figures?.unreached.contains($0.name) == true }
+        guard let names = figures?.unreached, !names.isEmpty else { return [] }
+        return nodes.filter { $0.answers && names.contains($0.name) }
     }
 
     var hasHangingDisk: Bool { figures?.diskWaitMs ?? 0 > 5000 }

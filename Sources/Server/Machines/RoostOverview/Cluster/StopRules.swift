@@ -3,6 +3,7 @@ struct StopRules {
     private let serving: [OverviewNode]
     private let members: [String]
     private let untold: [OverviewNode]
+    private let brokenLinks: [(from: OverviewNode, to: [OverviewNode])]
     private let isAskerCutOff: Bool
 
     /// `lacking` has the ids of the nodes that should have given their figures, and have not.
@@ -11,6 +12,7 @@ struct StopRules {
         serving = view.nodes.filter { $0.standing != nil && ($0.state == "serving" || $0.state == "drained") }
         members = view.ring?.members ?? []
         untold = serving.filter { lacking.contains($0.id) }
+        brokenLinks = serving.map { [serving] in ($0, $0.unreached(among: serving)) }.filter { !$0.to.isEmpty }
         isAskerCutOff = view.cutOffAsker != nil
     }
 
@@ -18,7 +20,7 @@ struct StopRules {
     func judge(_ node: inout OverviewNode) {
         if !node.safeToStop {
             if isAskerCutOff { node.stopReason += ". The node that answers is cut off: ask another, if one runs" }
-        } else if members.contains(node.name), let reason = refusal(of: node) {
+        } else if node.standing != nil, members.contains(node.name), let reason = refusal(of: node) {
             (node.safeToStop, node.stopReason) = (false, reason)
         }
     }
@@ -32,9 +34,9 @@ struct StopRules {
         if let other = others.first(where: { $0.slotsQuarantined > 0 }) {
             return "\(other.name) repairs a damaged log, and may need its copies"
         }
-        for other in others {
-            guard let far = other.unreached(among: others).first else { continue }
-            return "\(other.name) cannot reach \(far.name), so they make no majority together"
+        for link in brokenLinks where link.from.id != node.id {
+            guard let far = link.to.first(where: { $0.id != node.id }) else { continue }
+            return "\(link.from.name) cannot reach \(far.name), so they make no majority together"
         }
         return untold.first { $0.id != node.id }.map {
             "\($0.name) has not said whether it takes clients and reaches the others: ask again"

@@ -5,19 +5,15 @@ extension Diagnosis {
     /// A daily backup may take some hours.
     private static let backupAgeMax = TimeSpan.seconds(36 * 3600)
 
-    static var restore: Finding {
+    static func restore(since: WallTime?) -> Finding {
         Finding(
             kind: .restore, severity: .critical, cause: "a restore is under way", effect: "no user can connect",
             advice: "wait for it. One with --closed ends with `roost reopen`, a region's with `roost region link`. "
                 + "If it was interrupted, repeat",
-            command: "roost restore DIR")
+            command: "roost restore DIR", since: since)
     }
 
-    var restore: Finding? {
-        var finding: Finding = Self.restore
-        finding.since = view.restoringSinceMs
-        return finding.since == nil ? nil : finding
-    }
+    var restore: Finding? { view.restoringSinceMs.map { Self.restore(since: $0) } }
 
     var drain: Finding? {
         let drained: [OverviewNode] = members.filter { $0.state == "drained" }

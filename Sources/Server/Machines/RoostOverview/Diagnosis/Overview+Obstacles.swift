@@ -12,7 +12,7 @@ extension Overview {
     }
 
     /// The one of ``obstacles`` that a node knows without a survey.
-    package static var restoreObstacle: String { obstacle(Diagnosis.restore) }
+    package static var restoreObstacle: String { obstacle(Diagnosis.restore(since: nil)) }
 
     private static func obstacle(_ finding: Finding) -> String {
         "\(finding.cause): \(finding.advice) `\(finding.command)`"
