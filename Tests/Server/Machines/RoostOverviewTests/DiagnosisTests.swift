@@ -191,6 +191,7 @@ import Testing
         scene.nodes[0].state = "cutOff"
         (scene.nodes[1].answers, scene.nodes[1].state) = (false, "unreachable")
         #expect(scene.survey().obstacles.first?.hasPrefix("n1 reaches n2, but gets no answer") == true)
+        #expect(scene.survey().problems.map(\.kind) == ["oneWayLinks", "slowNode"])
     }
 
     @Test func `a death that another node has not noticed yet is no partition`() {

@@ -17,7 +17,7 @@ struct Diagnosis {
         let generations = GenerationDiagnosis(members: members)
         let singles: [Finding?] = [
             generations.isReplaced ? nil : absence, generations.finding, regionClosing, regionSignUp,
-            brokenLink, oneWayLinks ?? slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk,
+            brokenLink, oneWayLinks, slowNode, memoryFull, wrongClock, epochs, diskFull, mediaFull, slowDisk,
             diskFilling, damage, certificate, reconnectStorm, slowSent, restore, drain, move, settings, backup,
             fewCopies, regionAway, regionLink, dataLost, clockJump, damagedFiles, unreadable, lossNotStored,
         ]
